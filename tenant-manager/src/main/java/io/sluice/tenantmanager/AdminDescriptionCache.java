@@ -5,7 +5,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the nodes of one JVM share the OpenAPI description, which is slow to read. Safe for any thread. */
+/**
+ * Caches the admin API's parsed OpenAPI description, which is slow to read, so that several nodes in one JVM read it
+ * only once. Safe for any thread.
+ */
 public final class AdminDescriptionCache {
     private volatile @Nullable AdminDescription description;
 

@@ -32,11 +32,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Writes the first entries of a new control shard's log during an offline import: first the plans, tenants and audit
- * records of an archive, then the nodes of the cluster.
+ * Writes the first entries of a new cluster's control log, when an archive is imported while no node runs. The control
+ * log is the Raft log that stores the definitions of tenants and the cluster's nodes. The caller adds the archive's
+ * plans, tenants and audit records, and then calls {@link #finish}, which registers the nodes.
  *
- * <p><em>Invariants:</em> a machine has applied each entry without a refusal before it is written. <em>Confined
- * to:</em> one thread.
+ * <p><em>Invariants:</em> each entry is first applied to a private {@link ControlMachine}, and is written only if that
+ * state machine accepts it. <em>Confined to:</em> one thread.
  */
 public final class ControlSeed {
     private final ControlState state = new ControlState();
@@ -104,7 +105,7 @@ public final class ControlSeed {
     }
 
     /**
-     * Forms the cluster, checks the state's invariants, and finishes the log.
+     * Appends the entries that register the nodes, checks the invariants of the control state, and finishes the log.
      *
      * @param nodes the sorted ids of the cluster's nodes
      * @param summary the description of the import in the audit log
@@ -172,7 +173,7 @@ public final class ControlSeed {
         return new GroupRecord(id, group.name(), GroupForm.ofLabel(group.form()), shard, /* ready= */ true, queues);
     }
 
-    /** Returns a new id in the layout that the machine uses: the index of the entry, followed by a 16-bit counter. */
+    /** Returns a new id, built as {@link ControlMachine} builds it: the entry's log index, then a 16-bit counter. */
     private long nextId() throws IOException {
         if (idCount > 0xFFFF) {
             throw new IOException("a tenant has more than 65,535 keys, groups and queues");

@@ -26,8 +26,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Loads, inspects and changes the control state while no node runs, for a restore or a recovery. The caller replays the
- * control log into {@link #machine}. Changes bypass the log, so the caller must write a new snapshot afterwards.
+ * Loads, inspects and changes the {@link ControlState} (tenants, definitions and nodes) while no node runs. It is used
+ * by a <em>restore</em>, which starts from a backup, and by a <em>recovery</em>, which starts from the logs of
+ * surviving nodes. The caller first replays the control log into {@link #machine}. The changes made here are not
+ * appended to that log, so the caller must write a new snapshot afterwards.
  *
  * <p><em>Confined to:</em> one thread.
  */
@@ -43,6 +45,7 @@ public final class OfflineControl {
         this.machine = new ControlShard(state, new ControlMachine(state), directory);
     }
 
+    /** Returns the state machine into which the caller replays the control log. */
     public LogStateMachine machine() {
         return machine;
     }
@@ -63,7 +66,10 @@ public final class OfflineControl {
         return state.tenants().size();
     }
 
-    /** Returns whether the new secret contains the key with which each former node encrypted its secrets. */
+    /**
+     * Returns whether the new cluster secret includes each former node's first key, which is the key that the node used
+     * for encrypting.
+     */
     public boolean hasFormerSecret() {
         return cluster().members().stream()
                 .flatMap(member -> member.secretIds().stream().limit(1))
@@ -103,8 +109,8 @@ public final class OfflineControl {
     }
 
     /**
-     * Makes the data shards agree with the control state, where their logs end at different moments. Call it after
-     * {@link #resetMembership}.
+     * Makes the definitions in the data shards agree with the control state. They may differ because each log may have
+     * lost a different number of its last entries. Call it after {@link #resetMembership}.
      *
      * @return a description of each loss, for the operator
      */
@@ -117,12 +123,12 @@ public final class OfflineControl {
         return DefinedStreams.of(state);
     }
 
-    /** See {@link DefinedLinks#all}. */
+    /** Returns the links, which copy a stream into another tenant's queue, that have ever started to copy. */
     public List<DefinedLink> links() {
         return new DefinedLinks(state).all();
     }
 
-    /** See {@link DefinedLinks#lowerStarts}. */
+    /** Lowers each link's start offsets to the end offsets of its source stream, which are given by queue id. */
     public void lowerLinkStarts(Map<Long, Long> ends) {
         new DefinedLinks(state).lowerStarts(ends);
     }
@@ -134,7 +140,10 @@ public final class OfflineControl {
         }
     }
 
-    /** Adds a new branch to the record of the last backup. Later backups inherit it. */
+    /**
+     * Appends a branch name to the id of the last backup, if there is one. Later backups inherit the name, which tells
+     * them apart from the backups of the original cluster.
+     */
     public void branchOff(String branch) {
         RecordBackup last = state.lastBackup();
         if (last != null) {

@@ -80,9 +80,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry class of the module: creates and connects the parts of one node's tenant manager. These are the node's
- * replica of the control shard, the {@link Directory} that authenticates clients, the {@link Admission} that applies
- * rate limits and quotas, and the routes of the admin API.
+ * The entry class of the module, which the node creates at its start. It creates and connects these parts:
+ * <ul>
+ *   <li>the node's replica of the <em>control shard</em>, the Raft log that stores tenants, API keys, queue definitions
+ *       and the cluster's nodes. Messages are stored in other Raft logs, the <em>data shards</em>;
+ *   <li>the {@link Directory}, which authenticates clients and looks up their queues;
+ *   <li>the {@link Admission}, which applies rate limits and quotas;
+ *   <li>the routes of the admin API.
+ * </ul>
  *
  * <p>Safe for any thread.
  */
@@ -154,8 +159,8 @@ public final class TenantManager implements AutoCloseable {
     }
 
     /**
-     * Refreshes the keys of identity providers. It does nothing while the log is replayed, because old entries may name
-     * origins that are no longer allowed.
+     * Refreshes the public keys of identity providers. It does nothing while the control log is replayed, because old
+     * entries may name provider URLs that the operator no longer allows.
      */
     private void maintainProviders() {
         IdentityProviders providers = control.directory().providers();
@@ -269,16 +274,16 @@ public final class TenantManager implements AutoCloseable {
     }
 
     /**
-     * Records that a log which this node leads now has the members that the map assigns to it. If the future fails, the
-     * caller should retry.
+     * Records in the control shard that a Raft log which this node leads now has the members that the map assigns to
+     * it. If the future fails, the caller should retry.
      */
     public Future<Void> settle(String log, ClusterMap map) {
         return control.proposeOwn(new NodeCommand.SettleLog(log, map.change())).mapEmpty();
     }
 
     /**
-     * Starts to watch the control shard's leader. After five seconds without contact, this node refuses new clients,
-     * because API keys may have been revoked meanwhile.
+     * Starts to monitor the contact with the control shard's leader. After five seconds without contact, this node
+     * refuses new clients, because it would not learn of revoked API keys.
      *
      * @param leaderHeard whether this node is in contact with the leader now; polled twice a second
      * @param heardIndex the highest control index that any node has applied; see {@link Directory#isOutdated}
@@ -463,12 +468,12 @@ public final class TenantManager implements AutoCloseable {
         return new ManagementRoutes(control, parts, admission, changes).addTo(router, beforeBody, maxBodyBytes);
     }
 
-    /** Sets the memory to which the bodies of tenants' requests are charged. Until this call, they are not charged. */
+    /** Sets where memory is reserved for the bodies of tenants' HTTP requests. Until this call, none is reserved. */
     public void chargeBodies(BodyMemory memory) {
         bodyMemory = memory;
     }
 
-    /** Sets the memory to which responses are charged when a tenant looks at its messages. */
+    /** Sets where memory is reserved for the responses in which a tenant browses its messages. */
     public void chargePages(BodyMemory memory) {
         pageMemory = memory;
     }
@@ -480,7 +485,7 @@ public final class TenantManager implements AutoCloseable {
         samples.beginPeaks();
     }
 
-    /** Saves across restarts which API keys are in use, until the result is closed. Call it before clients connect. */
+    /** Persists which API keys were recently used, until the result is closed. Call it before clients connect. */
     public AutoCloseable keepKeyUse(KeyUseStore store) {
         return keyUse.keepIn(store);
     }
@@ -490,7 +495,7 @@ public final class TenantManager implements AutoCloseable {
         traces.serve(ofNode);
     }
 
-    /** Makes the links that this node runs visible to the admin API. */
+    /** Makes the admin API show this node's links, which copy a stream into another tenant's queue. */
     public void showLinks(NodeLinks ofNode) {
         new LinkList(lists).serve(ofNode);
     }

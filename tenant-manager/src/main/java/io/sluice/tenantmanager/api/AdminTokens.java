@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks admin tokens against those that this node accepts, and records when each was last used. No other class
- * compares admin tokens.
+ * Checks the admin tokens of HTTP requests, and records when each token was last used. An admin token is a bearer token
+ * from the node's own configuration that gives full access to the admin API. A node may accept several at once, so that
+ * they can be rotated without a restart.
  *
  * <p><em>Invariants:</em> there is at least one token, and none is blank. Removing a token aborts the requests that use
  * it. The duration of a comparison does not depend on how much of a token is right. Safe for any thread.
@@ -71,12 +72,12 @@ public final class AdminTokens {
         problem = why;
     }
 
-    /** Whether the token is accepted. That does not count as its use. */
+    /** Returns whether the token is accepted, without updating its time of last use. */
     public boolean contains(String given) {
         return find(given) != null;
     }
 
-    /** Whether the token is accepted, which counts as its use. */
+    /** Returns whether the token is accepted, and if so, updates its time of last use. */
     public boolean use(String given) {
         Accepted found = find(given);
         if (found != null) {
@@ -122,7 +123,8 @@ public final class AdminTokens {
     /**
      * Returns the fingerprint and the timestamps of each token.
      *
-     * @param keys key the fingerprints, so that nobody can test guesses of a token against them
+     * @param keys the cluster's secret. Fingerprints are HMACs under it, so nobody else can test guessed tokens against
+     *     them
      */
     public synchronized AdminTokenStatus status(ClusterKeys keys) {
         return new AdminTokenStatus(

@@ -7,8 +7,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rate limits and quotas of tenants on this node. Every decision uses local memory only, so no method
- * blocks. Safe for any thread.
+ * Applies the rate limits and quotas of tenants on this node. The gateway, which serves client connections, checks each
+ * connect, publish and delivery with the tenant's {@link TenantGate}. Every decision uses local memory only, so no
+ * method blocks. Safe for any thread.
  */
 public interface Admission {
     /**
@@ -18,7 +19,7 @@ public interface Admission {
     TenantGate gate(long tenantId);
 
     /**
-     * Replaces the known usage of one shard. The queue groups call it about once a second for each shard that this node
+     * Replaces the recorded usage of one data shard. It is called about once a second for each shard that this node
      * leads.
      */
     void reportUsage(ShardUsage usage);
@@ -28,15 +29,17 @@ public interface Admission {
         return Map.of();
     }
 
-    /** Returns the account of the heap that tenants use on this node. It is always the same object. */
+    /** Returns the counters of the JVM heap that each tenant uses on this node. It is always the same object. */
     HeapAccount heap();
 
     /**
-     * Checks and charges one tenant's requests against its rate limits and quotas. Usage is that of the whole cluster,
-     * as last reported to this node.
+     * Checks one tenant's requests against its rate limits and quotas, and counts them. Quotas are compared with the
+     * usage in the whole cluster, as last reported to this node.
      *
-     * <p>Each rate is a token bucket. A bucket is <em>in debt</em> when more tokens were taken than it had. The tenant
-     * is then throttled until the refill has repaid the debt.
+     * <p>Each rate limit is a token bucket, in which a token stands for a message, a byte or an operation. A bucket is
+     * <em>in debt</em> when its token count is negative; the tenant is then throttled until the refill has brought it
+     * back to zero. A producer's <em>credit</em> is the number of messages that the gateway allows it to send, with
+     * tokens reserved in advance.
      */
     interface TenantGate {
         /** Counts a new connection, or refuses it. Call {@link #disconnected} when an admitted connection ends. */
@@ -62,15 +65,20 @@ public interface Admission {
          */
         Verdict checkPublish(int messages, long bytes, int largestBytes);
 
+        /** Returns whether the tenant's stored bytes are at least half of its storage quota. */
         default boolean storesHalfItsQuota() {
             return false;
         }
 
+        /** Returns whether the tenant's stored bytes are at least twice its storage quota. */
         default boolean storesTwiceItsQuota() {
             return false;
         }
 
-        /** Whether tombstones fit into the margin that they have beyond the storage quota. */
+        /**
+         * Returns whether tombstones (messages that delete a message key) of this size may be stored. They may exceed
+         * the storage quota by a quarter, so that a tenant at its quota can still delete.
+         */
         default boolean hasRoomForTombstones(long bytes) {
             return false;
         }
@@ -88,9 +96,9 @@ public interface Admission {
         int publishShare(long bytesEach, int othersWaiting);
 
         /**
-         * Like {@link #publishShare}, for a producer that has used up its credit. The share is as large as on a single
-         * node, so it includes tokens that this node has yet to lease. A smaller credit for each round trip would keep
-         * a slow client below its rate.
+         * Like {@link #publishShare}, for a producer that has used up its credit. The result is as large as on a single
+         * node, so it includes tokens that this node has yet to fetch from the cluster's bucket. A client gets new
+         * credit once per round trip, so with less credit a client with a long round trip could not reach its rate.
          */
         default int starvedPublishShare(long bytesEach, int othersWaiting) {
             return publishShare(bytesEach, othersWaiting);
@@ -125,9 +133,9 @@ public interface Admission {
         }
 
         /**
-         * Requests tokens from the cluster's buckets, before a publish that would be refused if tokens are missing. A
-         * caller that cannot wait may skip this. It is then judged by this node's last estimate, which may admit too
-         * much.
+         * Fetches tokens from the buckets that all nodes share, before a publish that would be refused if tokens are
+         * missing. A caller that cannot wait may skip this call. Its publish is then checked against this node's last
+         * estimate of those buckets, which may admit too much.
          *
          * @param moreMessages with {@code moreBytes}, the publishes that are queued behind this one
          * @return null if the publish can be judged now. Otherwise a stage that completes, on any thread, when the
@@ -144,21 +152,24 @@ public interface Admission {
         }
 
         /**
-         * Returns whether the debt exceeds half a second of a publish rate. At a whole second, even publishes with
-         * credit are refused.
+         * Returns whether a publish bucket's debt exceeds half a second's refill. At a whole second's refill, publishes
+         * are refused even if their producer has credit.
          */
         default boolean nearsPublishRefusal() {
             return false;
         }
 
-        /** Returns the tenant's debt for batches that were stored ahead of its rates. It is always the same object. */
+        /**
+         * Returns the counter of the tokens that are still to be taken for batches that were stored although they
+         * exceeded the publish rates. It is always the same object.
+         */
         default PublishDebt publishDebt() {
             return PublishDebt.NONE;
         }
 
         /**
-         * Returns the gates of the limit rules for publishing. The caller must apply them in addition to the tenant's
-         * rates.
+         * Returns the token buckets of the additional publish limits, such as those of one group, queue or API key. The
+         * caller must apply them in addition to the tenant's rates.
          */
         default RuleGates publishRules() {
             return RuleGates.NONE;
@@ -176,8 +187,8 @@ public interface Admission {
         Verdict takeDeliver(int messages, long bytes);
 
         /**
-         * Takes tokens for operations, which are work that no other rate covers. If too few are left, it takes none and
-         * refuses as {@code THROTTLED}, with the time after which to retry.
+         * Takes tokens for operations, which are requests such as subscribing that no publish or delivery rate limits.
+         * If too few are left, it takes none and refuses as {@code THROTTLED}, with the time after which to retry.
          */
         Verdict takeOperations(int count);
 
@@ -187,12 +198,12 @@ public interface Admission {
          */
         Verdict chargeOperations(int count);
 
-        /** Refuses a prefetch that is larger than the whole quota of unacked messages. It charges nothing. */
+        /** Refuses a prefetch that is larger than the whole quota of unacked messages. It changes no count. */
         Verdict checkPrefetch(int prefetchCount);
 
         /**
-         * Charges messages that are about to be sent to a consumer to the quota of unacked messages.
-         * {@link #releaseUnacked} ends the charge.
+         * Counts messages that are about to be sent to a consumer towards the quota of unacked messages, until
+         * {@link #releaseUnacked} is called for them.
          *
          * @param minCount the number of messages that are granted even beyond the quota
          * @param spareCount the part of the quota that must stay free
@@ -213,12 +224,12 @@ public interface Admission {
         void releaseUnacked(int count);
 
         /**
-         * Checks whether a pull receive may get messages. It uses the unacked messages that the shards last reported,
-         * because no node charges the messages of pull receives.
+         * Checks whether a pull request may get messages. Such messages are not counted by {@link #takeUnacked}, so the
+         * check uses the number of unacked messages that the shards last reported.
          */
         Verdict checkUnacked();
 
-        /** Returns how many messages a pull receive may take, by the shards' last reports. It is at least 1. */
+        /** Returns how many messages a pull request may take, by the shards' last reports. It is at least 1. */
         default long pullRoom() {
             return Long.MAX_VALUE;
         }

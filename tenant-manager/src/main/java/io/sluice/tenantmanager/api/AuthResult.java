@@ -4,7 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The outcome of authentication. */
+/** The result of {@link Directory#authenticate}: a client's login is either {@link Granted} or {@link Refused}. */
 public sealed interface AuthResult {
     /**
      * A successful login.

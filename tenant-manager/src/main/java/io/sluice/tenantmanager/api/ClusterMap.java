@@ -9,11 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of the cluster, and the assignment of data shards to them. The control shard stores it, and changes it when
- * the cluster is formed, a node is added or removed, a shard is added, or replicas move. Immutable.
+ * The nodes of the cluster, and which of them replicate each data shard. A <em>data shard</em> is a Raft log that
+ * stores messages. The <em>control shard</em> is the Raft log that stores this map, and changes it when the cluster is
+ * formed, a node is added or removed, a shard is added, or replicas move. Immutable.
  *
- * <p>The <em>holders</em> of a shard are the nodes that have a replica of it; the first holder is its preferred leader.
- * A log is <em>unsettled</em> until its Raft members are exactly those that this map assigns.
+ * <p>The <em>holders</em> of a shard are the nodes that are assigned a replica of it; the first holder is its preferred
+ * leader. The map states the goal, and each log's leader then changes its Raft members to match. Until that leader
+ * reports success, the log is <em>unsettled</em>. A <em>replica plan</em> is one round of reassignments; a large change
+ * takes several.
  *
  * <p><i>Invariants:</i> node numbers are from 1 to 65,535 and are never reused. {@code replicas} is empty until the
  * cluster is formed. {@code leaving} is empty, or a member to which no shard is assigned any more.
@@ -93,7 +96,10 @@ public record ClusterMap(
         return layout != null && layout.due();
     }
 
-    /** Returns the unsettled logs. Between two rounds of a replica plan, it returns the control shard. */
+    /**
+     * Returns the unsettled logs. If there are none but another replica plan must follow, it returns the control
+     * shard's log, so that the cluster still counts as changing.
+     */
     public List<String> changing() {
         return unsettled.isEmpty() && isPlanDue() ? List.of(CONTROL) : unsettled;
     }
@@ -241,8 +247,8 @@ public record ClusterMap(
     }
 
     /**
-     * Returns a map without the members' secret ids, so that nodes may start with a new secret after the old one is
-     * lost.
+     * Returns a map without the members' secret ids, so that nodes may start with a new cluster secret after the old
+     * one is lost.
      */
     public ClusterMap withoutSecrets() {
         return members.stream()
@@ -265,7 +271,7 @@ public record ClusterMap(
                 version, lastNumber, members, holders, changing, leavingNode, removed, /* forming= */ false, layout);
     }
 
-    /** Number of data shards that take groups: all but one that is forming. */
+    /** Returns the number of data shards that can take queue groups. A {@link #forming} shard is left out. */
     public int usableShards() {
         return replicas.size() - (forming ? 1 : 0);
     }

@@ -45,8 +45,9 @@ public sealed interface Credential {
         }
 
         /**
-         * The user that a response of SASL EXTERNAL names: {@code TENANT} or {@code TENANT/APPLICATION}. Empty for
-         * anything else, since clients send fillers or their subject there.
+         * Returns the user name in a client's SASL EXTERNAL response: {@code TENANT} or {@code TENANT/APPLICATION}.
+         * Returns an empty string for anything else, since some clients send a placeholder or their certificate's
+         * subject.
          */
         public static String externalUser(String response) {
             return Names.isValid(response.split("/", 2)[0]) ? response : "";
@@ -109,8 +110,8 @@ public sealed interface Credential {
     record Certificate(String tenant, List<X509Certificate> chain) implements Credential {}
 
     /**
-     * The identity of a connection that the gateway opens itself, on behalf of clients that are logged in. It is
-     * accepted without proof, so no client can send it.
+     * The identity of a connection that the gateway opens internally, on behalf of clients that have already logged in.
+     * It is accepted without proof, so it must never be built from a client's input.
      */
     record Vouched(long tenantId, String tenant, String keyName, List<String> permissions) implements Credential {}
 }

@@ -8,18 +8,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates clients, and looks up tenants with their groups and queues, from this node's memory.
+ * Authenticates clients, and looks up tenants with their queue groups and queues, from this node's memory. The gateway
+ * and the protocol adapters call it while they serve requests.
  *
- * <p>It has an immutable view of each tenant, which each change in the control shard replaces as a whole. A group or
- * queue appears once its data shard has confirmed it. No method blocks. Safe for any thread.
+ * <p>Its data comes from this node's replica of the <em>control shard</em>, the Raft log that stores all definitions.
+ * It has an immutable view of each tenant, which is replaced whenever the tenant changes. A group or queue appears once
+ * the <em>data shard</em> that stores its messages has confirmed its creation. No method blocks. Safe for any thread.
  */
 public interface Directory {
     /** The error text that clients get while {@link #isOutdated} is true. */
     String OUTDATED = "this node has missed changes of tenants and keys, and serves no clients: try another node";
 
     /**
-     * Checks a credential, in constant time whatever the tenant. Returns the principal, or why there is none
-     * ({@code UNAUTHENTICATED}, {@code TENANT_SUSPENDED}, {@code UNAVAILABLE}).
+     * Checks a credential. For an API key or a signature, the duration does not reveal whether the tenant or the key
+     * exists. A refusal has a code such as {@code UNAUTHENTICATED}, {@code TENANT_SUSPENDED} or {@code UNAVAILABLE}.
      */
     AuthResult authenticate(Credential credential);
 
@@ -76,8 +78,8 @@ public interface Directory {
     }
 
     /**
-     * Returns whether this node has been missing a change for ten seconds that another node has applied. Any login may
-     * then have been revoked, so all sessions must end.
+     * Returns whether another node applied a change of the control shard ten seconds ago that this node still lacks.
+     * That change may have revoked any login, so the caller must close all client sessions.
      */
     default boolean isOutdated() {
         return false;
@@ -96,7 +98,7 @@ public interface Directory {
         return SecretAge.ONLY;
     }
 
-    /** Whether the tenant has a key of this name now. */
+    /** Returns whether the tenant now has an API key of this name, or a login rule that uses it as its key name. */
     boolean hasKey(long tenantId, String keyName);
 
     /**
@@ -111,7 +113,10 @@ public interface Directory {
         return false;
     }
 
-    /** Returns whether the queue or its group is soft-deleted. The results of transactions for that queue then wait. */
+    /**
+     * Returns whether the queue or its group is soft-deleted, which means that it can still be undeleted. The results
+     * of transactions for such a queue are postponed. Always false until the cluster enables {@code KEPT_RESULTS}.
+     */
     default boolean isKept(long groupId, long queueId) {
         return false;
     }
@@ -122,7 +127,7 @@ public interface Directory {
         return tenant != null && tenant.compresses();
     }
 
-    /** Returns the ids of the tenants that have links. */
+    /** Returns the ids of the tenants that have links, which copy another tenant's stream; see {@link LinkView}. */
     default List<Long> tenantsWithLinks() {
         return List.of();
     }
@@ -132,7 +137,7 @@ public interface Directory {
         return List.of();
     }
 
-    /** Returns one of these links, or null. */
+    /** Returns the tenant's link with this id, or null. */
     default @Nullable LinkView link(long readerId, long linkId) {
         return null;
     }
@@ -142,7 +147,10 @@ public interface Directory {
         return 0;
     }
 
-    /** Returns the groups of a shard or memory shard, including unconfirmed ones. It scans all tenants. */
+    /**
+     * Returns the groups that are assigned to a shard on disk or in memory, including those that the shard has yet to
+     * confirm. It scans all tenants.
+     */
     default List<GroupDefinition> groupsIn(int shard) {
         return List.of();
     }

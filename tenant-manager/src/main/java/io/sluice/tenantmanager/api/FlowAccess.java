@@ -4,9 +4,14 @@ import io.sluice.protocol.Partitions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents an API key from exceeding its permissions by routing messages from one queue to another. If the key may read
- * the target, it must be allowed to read the source. If it may write the source, it must be allowed to write the
- * target. A key that only manages gains nothing by a route, and is never refused here.
+ * Prevents an API key from exceeding its permissions by making the server move messages from one queue to another. For
+ * example, a key that may manage {@code payroll} but not consume from it could dead-letter its messages into a queue
+ * that the key may consume from. A <em>flow</em> is any such movement: a binding, a dead-letter route, an alternate
+ * exchange, a redrive, or an undelete under another name.
+ *
+ * <p>If the key may read the target, it must be allowed to read the source. If it may write the source, it must be
+ * allowed to write the target, with the exception in {@link #deniedRoute}. A key that only manages gains nothing from a
+ * flow, and is never refused here.
  *
  * <p>Each {@code denied…} method returns the error text of a refusal, or null if the flow is allowed.
  */
@@ -37,13 +42,17 @@ public final class FlowAccess {
     }
 
     /**
-     * Checks a change that forces messages out of a queue, through a dead-letter exchange that somebody else has set.
+     * Checks a change, such as a shorter TTL, that makes a queue dead-letter more messages through an exchange that
+     * somebody else has set. That exchange may lead to any queue of the group.
      */
     public static @Nullable String deniedPush(Principal key, String group, String from) {
         return deniedRead(key, group, from, ANY, reads(key, group, ANY));
     }
 
-    /** Checks only the reading of a flow. It is for messages that the key cannot choose, and so does not write. */
+    /**
+     * Checks only that the key gains no read access. It is for flows whose messages the key cannot choose, and which
+     * therefore give it no way to publish.
+     */
     public static @Nullable String deniedRead(Principal key, String group, String from, String to) {
         return deniedRead(key, group, from, to, reads(key, group, to));
     }

@@ -1,10 +1,11 @@
 package io.sluice.tenantmanager.api;
 
 /**
- * A signing key, as found by its access key id. Finding it does not authenticate the client;
+ * The result of looking up a signing key by its access key id. A signing key is an API key with which clients of AWS
+ * protocols or RocketMQ sign their requests. The lookup does not authenticate the client;
  * {@link Directory#authenticate} does.
  *
  * @param account the tenant's {@link TenantView#account}
- * @param group the key's home group, to which a queue name without a group refers
+ * @param group the queue group that is meant when the key's clients name a queue without a group
  */
 public record KnownKey(Principal principal, String account, String group) {}

@@ -1,8 +1,8 @@
 package io.sluice.tenantmanager.api;
 
 /**
- * The names of the scopes to which a limit rule applies: the tenant, a group, a queue or an API key. The names are
- * stored, and users see them.
+ * The names of the scopes to which a limit rule ({@link ScopedLimit}) applies: the tenant, a group, a queue or an API
+ * key. An example is {@code queue:orders/created}. The names are stored, and users see them.
  */
 public final class LimitScopes {
     public static final String TENANT = "tenant";

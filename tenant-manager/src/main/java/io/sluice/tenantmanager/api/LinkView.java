@@ -5,15 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link as the control shard has it now. A link copies another tenant's stream into a queue of its reader. Immutable.
+ * The current status and settings of a <em>link</em>, which continuously copies one tenant's stream into a queue of
+ * another tenant. The stream's tenant is the <em>owner</em>, and permits the copying with an <em>offer</em>. The link
+ * belongs to the receiving tenant, the <em>reader</em>. Immutable.
  *
- * @param slot see {@code LinkStep}
+ * @param slot a small number, unique among the reader's links, under which the link's read offsets are stored
  * @param name the source, as {@code OWNER:GROUP/QUEUE}
  * @param ownerId 0 unless the link has an offer
  * @param offeredTo the reader's name in that offer, or empty
- * @param shard whose leader runs the link; -1 while its target or its reader is deleted or suspended
- * @param reason why it is not {@link State#ACTIVE}, with the remedy; empty if it is
- * @param course null unless it is {@link State#ACTIVE}
+ * @param shard the data shard whose leader runs the link; -1 while the target queue is deleted, or the reader is
+ *     deleted or suspended
+ * @param reason why the link is not {@link State#ACTIVE}, with the remedy; empty if it is
+ * @param course the source and the target; null unless the link is {@link State#ACTIVE}
  */
 public record LinkView(
         long id,
@@ -57,8 +60,8 @@ public record LinkView(
     /**
      * One partition of a link's source.
      *
-     * @param start the offset at which the link begins if it has no cursor
-     * @param floor the offer covers no earlier offset
+     * @param start the offset at which the link begins if it has no stored read offset
+     * @param floor the lowest offset that the offer allows the link to copy
      */
     public record SourcePartition(long queueId, long start, long floor) {}
 }

@@ -3,8 +3,8 @@ package io.sluice.tenantmanager.api;
 import java.util.List;
 
 /**
- * The permissions of an API key for the groups and queues of its tenant. They are compiled, so that they are cheap
- * enough to check for every section of a publish. Immutable.
+ * Checks what an API key may do with the queue groups and queues of its tenant. The permissions are parsed in advance,
+ * so the checks are cheap enough to run on every publish. Immutable.
  */
 public interface Permissions {
     boolean mayPublish(String group, String queue);
@@ -28,25 +28,26 @@ public interface Permissions {
     /** Returns the permissions in their textual form, for {@link Credential.Vouched}. */
     List<String> texts();
 
-    /** The MQTT topics that it may publish to without {@link #mayPublish}. */
+    /** Returns the filters of the MQTT topics that the key may publish to even if {@link #mayPublish} is false. */
     default TopicRules publishTopics() {
         return TopicRules.NONE;
     }
 
-    /** The MQTT topics that it may subscribe to without {@link #mayConsume}. */
+    /** Returns the filters of the MQTT topics that the key may subscribe to even if {@link #mayConsume} is false. */
     default TopicRules consumeTopics() {
         return TopicRules.NONE;
     }
 
     /**
-     * Returns permissions that cover all of {@link TopicRules#QUEUE} instead of some of its MQTT topics. The caller
-     * must then check each topic itself.
+     * Returns permissions that allow access to the whole of {@link TopicRules#QUEUE}, the one queue that stores all
+     * MQTT topics. The caller must then check each topic against {@link #publishTopics} and {@link #consumeTopics}
+     * itself.
      */
     default Permissions withAllTopics() {
         return this;
     }
 
-    /** Whether it may use, see and fence the transactional ids of that group. */
+    /** Returns whether the key may use, list and fence Kafka's transactional ids in that queue group. */
     default boolean mayTransactIn(String group) {
         return mayPublishIn(group) || mayManage(group, "*");
     }

@@ -10,12 +10,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the checks of {@link FlowAccess} to changes of policies. It does not compare patterns, but assumes that a
- * policy may apply to any queue or exchange of its group. Each method returns the error text of a refusal, or null.
+ * Prevents an API key from exceeding its permissions by changing a policy. As in RabbitMQ, a policy applies settings
+ * such as a dead-letter exchange to the queues or exchanges whose names match its pattern. It can therefore route
+ * messages, so the checks of {@link FlowAccess} apply.
+ *
+ * <p>The checks ignore the pattern, and assume that a policy may apply to any queue or exchange of its group. Each
+ * {@code denied…} method returns the error text of a refusal, or null.
  */
 public final class PolicyAccess {
-    /** The settings that can dead-letter messages which no consumer has failed. */
-    private static final List<PolicyKey> PRESSURE = List.of(
+    /** The settings that can make a queue dead-letter messages without a consumer rejecting them. */
+    private static final List<PolicyKey> DEAD_LETTER_TRIGGERS = List.of(
             PolicyKey.OVERFLOW,
             PolicyKey.MAX_LENGTH,
             PolicyKey.MAX_LENGTH_BYTES,
@@ -23,8 +27,8 @@ public final class PolicyAccess {
             PolicyKey.CONSUMER_TIMEOUT,
             PolicyKey.DELIVERY_LIMIT);
 
-    /** The settings that can keep messages in a queue whose own options would remove them. */
-    private static final List<PolicyKey> RELIEF = List.of(PolicyKey.OVERFLOW, PolicyKey.DELIVERY_LIMIT);
+    /** The settings by which a policy can stop a queue from dead-lettering, so that removing them can start it. */
+    private static final List<PolicyKey> DEAD_LETTER_BLOCKERS = List.of(PolicyKey.OVERFLOW, PolicyKey.DELIVERY_LIMIT);
 
     private PolicyAccess() {}
 
@@ -39,7 +43,7 @@ public final class PolicyAccess {
                 ? null
                 : RoutingAccess.throughExchange(
                         key, group, ANY, Objects.toString(exchange, ""), Objects.toString(routingKey, ""));
-        if (denied == null && sets(policy, PRESSURE)) {
+        if (denied == null && sets(policy, DEAD_LETTER_TRIGGERS)) {
             denied = FlowAccess.deniedPush(key, group, ANY);
         }
         return denied != null || policy.alternate().isEmpty()
@@ -48,8 +52,9 @@ public final class PolicyAccess {
     }
 
     /**
-     * Checks how a change of one policy affects the others. Only the policy with the highest priority applies. So
-     * deleting or changing a policy can make a weaker one effective, and adding a policy can override one.
+     * Checks how a change of one policy affects the others. Of the policies that match a queue, only the one with the
+     * highest priority applies. So deleting or changing a policy can make one of lower priority effective, and adding a
+     * policy can override one.
      *
      * @param policies all policies of the group
      */
@@ -67,7 +72,7 @@ public final class PolicyAccess {
         for (PolicySpec other : policies) {
             boolean isChanged = other.name().equals(name);
             String uncovered = !isChanged && outranks(before, other) ? denied(key, group, other) : null;
-            String covered = (isChanged || outranks(after, other)) && sets(other, RELIEF)
+            String covered = (isChanged || outranks(after, other)) && sets(other, DEAD_LETTER_BLOCKERS)
                     ? FlowAccess.deniedPush(key, group, ANY)
                     : null;
             if (uncovered != null) {

@@ -20,7 +20,7 @@ public record Principal(long tenantId, String tenant, String keyName, Permission
         return subject.isEmpty() ? keyName : keyName + " (" + subject + ")";
     }
 
-    /** See {@link Permissions#withAllTopics}. */
+    /** Returns this principal with access to the whole queue of MQTT topics; see {@link Permissions#withAllTopics}. */
     public Principal withAllTopics() {
         return new Principal(tenantId, tenant, keyName, permissions.withAllTopics(), subject);
     }

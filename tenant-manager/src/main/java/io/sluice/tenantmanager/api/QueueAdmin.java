@@ -13,11 +13,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets protocol adapters create, change and delete queues for their clients. It applies the same permissions, quotas
- * and audit records as the admin API under {@code /v1}. To read queues and their options, use the {@link Directory}.
+ * Lets protocol adapters create, change and delete queues for their clients, for example for Kafka's
+ * {@code CreateTopics}. It applies the same permissions, quotas and audit records as the admin API under {@code /v1}.
+ * To read queues and their options, use the {@link Directory}.
  *
- * <p>Each call counts as one operation of the tenant. It completes with {@link Verdict#ADMITTED} once the change is
- * effective on all nodes, or with the refusal. Safe for any thread; futures complete on the caller's context.
+ * <p>Unless a method says otherwise, a call counts once towards the tenant's rate limit for operations. It completes
+ * with {@link Verdict#ADMITTED} once the change is effective, or with the refusal. Safe for any thread; futures
+ * complete on the caller's context.
  */
 public interface QueueAdmin {
     /**
@@ -40,14 +42,14 @@ public interface QueueAdmin {
 
     /**
      * Creates a queue. An existing queue is left unchanged; if it differs from these settings, the verdict is
-     * {@code ALREADY_EXISTS}. The verdict is {@code CONFLICT} if a temporary queue has the name and would lose messages
-     * or options.
+     * {@code ALREADY_EXISTS}. The verdict is {@code CONFLICT} if a temporary queue (one that a client created without a
+     * stored definition) has the name and would lose messages or options.
      */
     Future<Verdict> create(Caller caller, QueueAddress queue, Settings settings);
 
     /**
-     * Creates a group on disk, if the API key may manage it. For an existing group, the call changes nothing, is
-     * admitted for every key, and is not charged.
+     * Creates a queue group on disk, if the API key may manage it. For an existing group, the call changes nothing, is
+     * admitted for every key, and does not count as an operation.
      */
     default Future<Verdict> createGroup(Caller caller, String group, GroupForm form) {
         return Future.succeededFuture(
@@ -73,13 +75,14 @@ public interface QueueAdmin {
     Future<Verdict> delete(Caller caller, QueueAddress queue);
 
     /**
-     * Drops all messages that no consumer has checked out, including those of pull receives. The queue also forgets
-     * which messages it has seen.
+     * Drops all messages that are not delivered to a consumer, and also the unacked messages of pull requests. It also
+     * clears the queue's deduplication history.
      */
     Future<Verdict> purge(Caller caller, QueueAddress queue);
 
     /**
-     * The current or last redrive of a queue.
+     * The current or last redrive of a queue. A redrive moves a queue's messages, usually dead letters, to other
+     * queues.
      *
      * @param to the name of a queue of the same group; empty if each message returns to the queue that it came from
      * @param perSecond the maximum rate in messages; 0 for unlimited
@@ -124,7 +127,7 @@ public interface QueueAdmin {
         return Future.failedFuture(new UnsupportedOperationException("this admin cannot truncate streams"));
     }
 
-    /** Charges one operation for a listing. The caller reads the queues from the {@link Directory}. */
+    /** Counts a listing of queues as one operation. The caller reads the queues from the {@link Directory}. */
     Verdict admitList(Caller caller);
 
     /** Kafka's consumer groups; none unless the verdict is {@link Verdict#ADMITTED}. */

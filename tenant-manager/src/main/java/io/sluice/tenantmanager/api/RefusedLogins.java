@@ -4,11 +4,14 @@ import io.sluice.metrics.Meters;
 import io.sluice.protocol.ErrorCode;
 import java.util.Locale;
 
-/** The metric of a tenant's refused logins, which the directory and the gateway share. Safe for any thread. */
+/**
+ * Increments the metric {@code sluice_logins_refused_total}, for both the directory and the gateway. Safe for any
+ * thread.
+ */
 public final class RefusedLogins {
     private RefusedLogins() {}
 
-    /** @param tenant must exist, since its series stay until it is deleted */
+    /** @param tenant must exist, because only deleting a tenant removes its metric series */
     public static void count(Meters meters, String tenant, ErrorCode code) {
         String reason = code.name().toLowerCase(Locale.ROOT);
         meters.tenant(tenant)

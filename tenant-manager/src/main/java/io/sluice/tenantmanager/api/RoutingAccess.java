@@ -21,8 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether an API key may declare exchanges, bindings and policies, set dead-letter routes, and publish to
- * exchanges. A permission names an exchange like a queue, by its mapped name. Each {@code denied…} method returns the
- * error text of a refusal, or null.
+ * exchanges. Permissions name an exchange as if it were a queue, after {@link MappedNames} has converted its name into
+ * a valid queue name.
+ *
+ * <p>The {@code denied} methods check the permissions that a request needs in any case. The {@code deniedAnew} methods
+ * apply only to a new or changed route, and check with {@link FlowAccess} that the route gives the key no further
+ * access. Each {@code denied…} method returns the error text of a refusal, or null.
  */
 public final class RoutingAccess {
     private static final String ANY = FlowAccess.ANY;
@@ -31,8 +35,8 @@ public final class RoutingAccess {
     private static final List<QueueOption<?>> ROUTE =
             List.of(QueueOption.DEAD_LETTER_QUEUE, QueueOption.DEAD_LETTER_EXCHANGE, QueueOption.DEAD_LETTER_KEY);
 
-    /** The options that can dead-letter messages which no consumer has failed. */
-    private static final List<QueueOption<?>> PRESSURE = List.of(
+    /** The options that can make a queue dead-letter messages without a consumer rejecting them. */
+    private static final List<QueueOption<?>> DEAD_LETTER_TRIGGERS = List.of(
             QueueOption.OVERFLOW,
             QueueOption.MAX_MESSAGES,
             QueueOption.MAX_BYTES,
@@ -73,7 +77,7 @@ public final class RoutingAccess {
 
     /**
      * Checks whether the key may create this exchange or binding; see {@link FlowAccess}. A key that is refused here
-     * may still declare one that exists already.
+     * may still redeclare an identical one that exists already.
      */
     public static @Nullable String deniedAnew(Principal key, String group, RoutingChange change) {
         if (change instanceof RoutingChange.DeclareExchange declare
@@ -93,7 +97,7 @@ public final class RoutingAccess {
     }
 
     /**
-     * Checks whether the key may name these dead-letter options for a queue that it manages.
+     * Checks whether the key may set these dead-letter options on a queue that it manages.
      *
      * @param named the options by label. A dead-letter routing key without an exchange is checked for the default
      *     exchange
@@ -116,7 +120,7 @@ public final class RoutingAccess {
             Principal key, String group, String queue, QueueOptions before, QueueOptions after) {
         String exchange = after.get(QueueOption.DEAD_LETTER_EXCHANGE);
         String deadLetters = after.get(QueueOption.DEAD_LETTER_QUEUE);
-        boolean pushes = presses(before, after)
+        boolean pushes = forcesMessagesOut(before, after)
                 && (!exchange.isEmpty()
                         || after.get(QueueOption.OVERFLOW) == OverflowPolicy.DEAD_LETTER
                         || after.get(QueueOption.ACK_TIMEOUT_MS) > 0);
@@ -131,8 +135,8 @@ public final class RoutingAccess {
     }
 
     /** Returns whether the change can force waiting or unacked messages out of a queue. */
-    private static boolean presses(QueueOptions before, QueueOptions after) {
-        return differ(PRESSURE, before, after)
+    private static boolean forcesMessagesOut(QueueOptions before, QueueOptions after) {
+        return differ(DEAD_LETTER_TRIGGERS, before, after)
                 && Stream.of(
                                 QueueOption.MAX_MESSAGES,
                                 QueueOption.MAX_BYTES,
@@ -156,7 +160,7 @@ public final class RoutingAccess {
 
     /** Whether the change can send more messages to a dead-letter exchange that the queue has from a policy. */
     public static boolean sendsMore(QueueOptions before, QueueOptions after) {
-        return presses(before, after) || failsSooner(before, after) || differ(ROUTE, before, after);
+        return forcesMessagesOut(before, after) || failsSooner(before, after) || differ(ROUTE, before, after);
     }
 
     private static boolean failsSooner(QueueOptions before, QueueOptions after) {

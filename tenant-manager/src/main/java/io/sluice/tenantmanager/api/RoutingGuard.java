@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the permissions for a client's change of an exchange or binding, and records the change in the audit log. The
- * gateway sends the command to the shard itself, so that it stays in order with the client's other requests. Safe for
- * any thread.
+ * gateway calls it with a {@link Sender} callback that sends the change to the data shard. The gateway does the sending
+ * so that the change stays in order with the client's other requests. Safe for any thread.
  */
 @FunctionalInterface
 public interface RoutingGuard {
@@ -23,14 +23,16 @@ public interface RoutingGuard {
     @FunctionalInterface
     interface Sender {
         /**
-         * @param onlyRepeats whether the shard must refuse the change as {@code QUOTA_EXCEEDED} if it would create
-         *     something
+         * Sends the change.
+         *
+         * @param onlyRepeats whether the change may only redeclare what exists. If it would create something, the shard
+         *     must refuse it as {@code QUOTA_EXCEEDED}
          */
         Future<Answer> send(boolean onlyRepeats);
 
         /**
-         * Sends the change. With a denial, it may only repeat an existing route, and is otherwise refused as
-         * {@code FORBIDDEN}.
+         * Sends the change, also if there is a denial. With a denial, the change succeeds only if it redeclares an
+         * existing route, and is otherwise refused as {@code FORBIDDEN}.
          *
          * @param denial why the API key may not create the route, or null
          */

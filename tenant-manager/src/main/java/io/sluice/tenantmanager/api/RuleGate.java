@@ -3,7 +3,10 @@ package io.sluice.tenantmanager.api;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The token bucket of one limit rule that is a rate; see {@link ScopedLimit}. Never blocks; safe for any thread. */
+/**
+ * The token bucket of one {@link ScopedLimit}, such as the publish rate of one queue or API key. The gateway checks it
+ * in addition to the tenant's own rates. Never blocks; safe for any thread.
+ */
 public interface RuleGate {
     ScopedLimit rule();
 
@@ -20,11 +23,15 @@ public interface RuleGate {
     Verdict.@Nullable Refused refusal(long tokens);
 
     /**
-     * Returns a stage to wait for before {@link #refusal}, or null; see {@link Admission.TenantGate#inquirePublish}.
+     * Fetches tokens from the bucket that all nodes share, so that {@link #refusal} is accurate. Returns a stage to
+     * wait for before calling this method again, or null if no fetch is needed.
      */
     @Nullable
     CompletionStage<Void> inquire(long tokens, long moreTokens);
 
-    /** Takes the tokens, even if that causes a debt. An observed rate reports the missing tokens instead. */
+    /**
+     * Takes the tokens, even if the count becomes negative. For a limit that is only observed, missing tokens are
+     * reported instead, and throttle nobody.
+     */
     void take(long tokens);
 }

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A tenant's {@link RuleGate}s for publishing, or for delivering. Immutable. */
+/**
+ * A tenant's {@link RuleGate}s (the token buckets of its limit rules) for either publishing or delivering, by the name
+ * of their scope. Immutable.
+ */
 public record RuleGates(Map<String, List<RuleGate>> byScope) {
     public static final RuleGates NONE = new RuleGates(Map.of());
 

@@ -1,8 +1,9 @@
 package io.sluice.tenantmanager.api;
 
 /**
- * An effective limit rule, which applies in addition to the tenant's {@link Limits}. It limits one group, queue or API
- * key, or it is only observed, which means that exceeding it is reported but not prevented.
+ * A limit rule that is in effect, and that applies in addition to the tenant's {@link Limits}. Its <em>scope</em> is
+ * one group, queue or API key, or the whole tenant. With {@code observe}, exceeding the limit is reported but not
+ * prevented. Only such rules have the whole tenant as their scope.
  *
  * @param scope see {@link LimitScopes}
  * @param limit for example {@code publish.messagesPerSecond}

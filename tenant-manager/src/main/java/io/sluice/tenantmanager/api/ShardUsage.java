@@ -3,7 +3,10 @@ package io.sluice.tenantmanager.api;
 import io.sluice.queuegroups.api.TenantCounts;
 import java.util.List;
 
-/** A leader's report of each tenant's stored bytes, unacked messages and counts in one shard. Immutable. */
+/**
+ * A report from a data shard's leader of what each tenant has in that shard: stored bytes, unacked messages, and
+ * objects such as subscriptions. {@link Admission} sums the reports of all shards to check quotas. Immutable.
+ */
 public record ShardUsage(int shard, List<Tenant> tenants) {
     public ShardUsage {
         tenants = List.copyOf(tenants);

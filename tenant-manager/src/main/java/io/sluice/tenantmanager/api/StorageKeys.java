@@ -3,7 +3,10 @@ package io.sluice.tenantmanager.api;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/** The keys with which shards encrypt message bodies. Never blocks; safe for any thread. */
+/**
+ * Provides each tenant's <em>storage key</em>, with which the data shards encrypt its message bodies at rest. Never
+ * blocks; safe for any thread.
+ */
 public interface StorageKeys {
     /** Whether new bodies are to be encrypted. */
     boolean isEnabled();

@@ -9,11 +9,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant's effective limits, groups and queues, as the {@link Directory} shows them. Immutable.
+ * A tenant's effective limits, queue groups and queues, as the {@link Directory} shows them. Immutable.
+ *
+ * <p>A queue group is a set of queues in one data shard. The <em>home group</em> {@code orders} has partition 0 of each
+ * of its queues, and the <em>sibling group</em> {@code orders~3} has partition 3; see {@link Partitions}.
  *
  * @param account 12 digits that name the tenant to clients of AWS protocols; never changed
- * @param weight the tenant's share in the fair queuing of appends, from 1 to 100
- * @param groups by name, including the sibling groups that contain {@link Partitions}
+ * @param weight the tenant's share when tenants compete for appends to a shard's log, from 1 to 100
+ * @param groups the home groups and the sibling groups, by name
  * @param rules the effective limit rules, which apply in addition to {@code limits}
  */
 public record TenantView(
@@ -67,7 +70,7 @@ public record TenantView(
         return view == null ? Map.of() : view.queues();
     }
 
-    /** The greatest number of partitions in a group. */
+    /** Returns the highest partition count in a home group, which is the number of its sibling groups plus 1. */
     public int maxPartitions(String home) {
         int count = 1;
         while (groups.containsKey(Partitions.group(home, count))) {
@@ -76,7 +79,10 @@ public record TenantView(
         return count;
     }
 
-    /** Returns the partitioner of a queue, or null unless this is the plain name of a queue with partitions. */
+    /**
+     * Returns the partitioner of a queue; null if the queue has only one partition or does not exist, or if
+     * {@code group} addresses a single partition.
+     */
     public @Nullable Partitioner partitioner(String group, String queue) {
         GroupView home = groups.get(group);
         QueueView first = home == null ? null : home.queues().get(queue);

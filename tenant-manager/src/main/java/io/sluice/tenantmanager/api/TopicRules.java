@@ -9,8 +9,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The MQTT topic filters that an API key may publish to, or may consume from. They come from permissions such as
- * {@code publish:mqtt/topics:devices/{clientId}/#}. Immutable.
+ * The MQTT topic filters that an API key may publish to, or may consume from. All MQTT topics of a tenant are stored in
+ * one queue, {@link #QUEUE}, so a permission for that queue alone cannot tell topics apart. A <em>rule</em> is a
+ * permission that adds a filter, such as {@code publish:mqtt/topics:devices/{clientId}/#}. The variables
+ * <code>{clientId}</code> and <code>{key}</code> stand for the client's id and the API key's name. Immutable.
  *
  * @param filters each filter as a list of its levels
  */

@@ -2,7 +2,10 @@ package io.sluice.tenantmanager.api;
 
 import io.sluice.protocol.ErrorCode;
 
-/** The decision of {@link Admission} about one request. */
+/**
+ * The decision about one request of a tenant, from {@link Admission} or {@link QueueAdmin}: it is admitted, throttled
+ * ({@link Paced}) or refused.
+ */
 public sealed interface Verdict {
     /** The request may proceed. */
     Admitted ADMITTED = new Admitted();
@@ -15,11 +18,11 @@ public sealed interface Verdict {
     record Admitted() implements Verdict {}
 
     /**
-     * The tenant is over a rate and is throttled: the caller must delay its next request.
+     * The tenant has exceeded a rate limit and is throttled: the caller must delay its next request.
      *
      * @param limit the name of the limit, for example {@code publish.messagesPerSecond}
-     * @param waitNs the time until the debt is repaid
-     * @param tokensLeft the tokens in the limit's bucket afterwards; negative while there is a debt
+     * @param waitNs the time until the limit's token bucket has refilled enough
+     * @param tokensLeft the tokens in that bucket afterwards; negative if more were taken than it had
      * @param perSecond the rate that the limit allows
      */
     record Paced(String limit, long waitNs, long tokensLeft, long perSecond) implements Verdict {}

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The zone of each node that has one. A zone is a set of nodes that may fail together. Immutable. */
+/**
+ * The zone of each node that has one. A zone is a set of nodes that may fail together, like a Kafka rack, so the
+ * replicas of a shard are spread over zones. Immutable.
+ */
 public record Zones(Map<String, String> byNode) {
     public static final Zones NONE = new Zones(Map.of());
 

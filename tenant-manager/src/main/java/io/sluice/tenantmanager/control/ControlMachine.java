@@ -32,7 +32,7 @@ import io.sluice.tenantmanager.control.rules.NodeRules;
 import io.sluice.tenantmanager.control.rules.OffboardingRules;
 import io.sluice.tenantmanager.control.rules.PlacementSteps;
 import io.sluice.tenantmanager.control.rules.RebalanceRules;
-import io.sluice.tenantmanager.control.rules.RoleRules;
+import io.sluice.tenantmanager.control.rules.ShardRoleRules;
 import io.sluice.tenantmanager.control.rules.ShareRules;
 import io.sluice.tenantmanager.control.rules.ShareUpkeep;
 import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
@@ -50,13 +50,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deterministic state machine of the control shard: it applies each entry of the control log to the
- * {@link ControlState}. The same entries give the same state and results on every replica, so it uses no clock, no
- * randomness and no IO.
+ * The deterministic state machine of the <em>control shard</em>, the Raft log that stores tenants, API keys, queue
+ * definitions and the cluster's nodes. It applies each entry of that log to the {@link ControlState}. The same entries
+ * must give the same state and results on every replica, so it uses no clock, no randomness and no IO.
  *
- * <p>The classes in {@code rules} decide a command as a whole, on a {@link ChangeSet}, before the state changes. A
- * refused command therefore changes only the audit log. The texts of refusals and changes are stored there, so they are
- * replicated state.
+ * <p>The classes in the package {@code rules} validate a command and collect its effects in a {@link ChangeSet}, which
+ * is committed only if the whole command is accepted. A refused command therefore leaves only an audit record. Audit
+ * records contain the texts of refusals and changes, so those texts are replicated state.
  *
  * <p><i>Confined to:</i> {@link #apply} runs on the apply thread; {@link #preview} may run on any thread.
  */
@@ -114,7 +114,7 @@ public final class ControlMachine {
             state.record(entry, what, unchanged ? "unchanged" : "done");
         }
         for (ControlCommand.Note notice : pending.notices) {
-            // The other tenant must not learn the name of the API key, or the address.
+            // A notice goes into another tenant's audit records, so it omits the requester's API key and IP address.
             state.record(new ControlEntry(entry.timeMs(), AuditRecord.NODES, "", "", notice), notice.details(), "done");
         }
         pending.afterAudit.forEach(Runnable::run);
@@ -126,7 +126,8 @@ public final class ControlMachine {
     }
 
     /**
-     * Refuses a command that a node of an older release could not read from the log. Returns null if it may be logged.
+     * Returns a refusal if some node's release could not read the command, and null if the command may be appended to
+     * the control log.
      */
     public @Nullable Refused refuseNewer(ControlCommand command) {
         return ClusterRules.refuseNewer(command.since(), state.cluster());
@@ -145,7 +146,7 @@ public final class ControlMachine {
         return preview(command, clientMade, who, Set.of());
     }
 
-    /** Previews a command as if the offers and links in {@code unshared} had been removed. */
+    /** Previews a command as if the stream offers and links in {@link ChangeSet#unshared} had been removed. */
     public ControlResult preview(
             ControlCommand command, @Nullable ClientMade clientMade, String who, Set<String> unshared) {
         Refused newer = refuseNewer(command);
@@ -249,9 +250,9 @@ public final class ControlMachine {
         } else if (command instanceof PlacementCommand.Rebalance rebalance) {
             return RebalanceRules.begin(pending, rebalance);
         } else if (command instanceof PlacementCommand.PlaceTenant place) {
-            return RoleRules.place(pending, place);
+            return ShardRoleRules.place(pending, place);
         } else if (command instanceof PlacementCommand.SetShardRole set) {
-            return RoleRules.setRole(pending, set);
+            return ShardRoleRules.setRole(pending, set);
         } else if (command instanceof EncryptionCommand encryption) {
             return EncryptionRules.decide(pending, encryption);
         } else if (command instanceof ControlCommand.Note || command instanceof RecordBackup) {

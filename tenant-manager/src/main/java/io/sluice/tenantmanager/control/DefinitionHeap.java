@@ -23,20 +23,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the heap of tenants' definitions to the heap account, and refuses a command whose definitions would not fit.
+ * Limits the JVM heap that tenants' definitions (groups, queues, labels and API keys) take. It keeps their estimated
+ * size up to date in the node's {@link HeapAccount}, and refuses a command whose new definitions would not fit. To
+ * <em>charge</em> bytes is to add them to a tenant's count in that account.
  *
- * <p>A command's growth is charged as an <em>advance</em> before it is logged, so that concurrent commands cannot
- * exceed the limit together. The advance ends when the control state and the shards have charged the real use. Safe for
- * any thread.
+ * <p>Before a command is appended to the control log, {@link #reserve} charges its growth as a <em>reservation</em>, so
+ * that concurrent commands cannot exceed the limit together. {@link #logged} and {@link #counted} release the
+ * reservation once the control state and the data shards have charged the real use. Small commands skip all this while
+ * less than a quarter of the heap limit is used. Safe for any thread.
  */
 public final class DefinitionHeap {
-    /** The account that is charged with the advances for tenants that are being created. */
+    /** The tenant id under which heap is reserved for tenants that are being created, and have no id yet. */
     private static final long NEW_TENANTS = 0;
-    /** An account to which nothing is ever charged. */
+    /** A tenant id to which nothing is ever charged. */
     private static final long NOBODY = -1;
     /**
-     * A growth up to this size, which is less than a queue, is allowed. A tenant over its heap limit must be able to
-     * set a queue's limit, or to replace an API key.
+     * An existing tenant may grow by this much, which is less than a queue, even over its heap limit, provided that the
+     * change {@link #cannotAddUp}. Such a tenant must still be able to set a queue's limit, or to replace an API key.
      */
     private static final int ALWAYS_ALLOWED_BYTES = 2_000;
 
@@ -47,8 +50,8 @@ public final class DefinitionHeap {
     private final HeapAccount account;
     /** The current charge of each tenant, by name. Confined to the apply thread. */
     private final Map<String, Charge> charges = new HashMap<>();
-    /** The part of the account that is charged in advance, by tenant id. */
-    private final Map<Long, Long> advances = new ConcurrentHashMap<>();
+    /** The reserved bytes, by tenant id. */
+    private final Map<Long, Long> reservations = new ConcurrentHashMap<>();
     /** The current charge for soft-deleted queues, groups and API keys. Confined to the apply thread. */
     private long keptCharge;
 
@@ -107,8 +110,9 @@ public final class DefinitionHeap {
      * @param reportedBytes its heap in the shards, if this node does not replicate all of them; else 0
      */
     public long keptBytes(TenantRecord tenant, long reportedBytes) {
-        // An advance outlasts the shards' own count of new definitions, so they would count twice.
-        long heldBytes = account.heldBytes(tenant.id()) - advances.getOrDefault(tenant.id(), 0L);
+        // A reservation is released a little after the shards have charged the new definitions. It is subtracted so
+        // that they do not count twice.
+        long heldBytes = account.heldBytes(tenant.id()) - reservations.getOrDefault(tenant.id(), 0L);
         for (HeapUse passing : List.of(HeapUse.CLIENTS, HeapUse.BUFFERS, HeapUse.MEMORY_GROUPS)) {
             heldBytes -= account.heldBytes(tenant.id(), passing);
         }
@@ -118,9 +122,9 @@ public final class DefinitionHeap {
         return controlBytes + Math.max(Math.max(shardBytes, reportedBytes), DefinitionSizes.inShards(tenant));
     }
 
-    /** Returns the advances for tenants that were just created. The same heap is also charged to their own ids. */
+    /** Returns the bytes reserved for new tenants. Once they exist, that heap is also charged to their own ids. */
     public long advancedForNewTenantsBytes() {
-        return advances.getOrDefault(NEW_TENANTS, 0L);
+        return reservations.getOrDefault(NEW_TENANTS, 0L);
     }
 
     /** Computes the heap that a command would add, and whether that fits. Charges nothing. */
@@ -135,7 +139,9 @@ public final class DefinitionHeap {
         }
         ControlResult preview = machine.preview(command);
         if (preview instanceof Refused refused) {
-            // The command might still succeed in the log, after another command that is in flight.
+            // The preview refused the command, but it might succeed when it is applied, after another command that is
+            // in flight. It would then use heap without a reservation, so a large command is refused now if heap is
+            // short.
             return ample || named <= FEW_QUEUES
                     ? Growth.NONE
                     : new Growth(NOBODY, /* controlBytes= */ 0, /* shardBytes= */ 0, refused);
@@ -185,31 +191,31 @@ public final class DefinitionHeap {
                                 <= before.keyTable().totals().heapBytes());
     }
 
-    /** Like {@link #growth}, and charges the result as an advance. */
+    /** Like {@link #growth}, and reserves the result. */
     public Growth reserve(ControlCommand command) {
-        // Other commands must not wait for the preview of a large tenant.
-        return mayGrow(command) || command instanceof ImportStep.BeginImport ? reserveAlone(command) : Growth.NONE;
+        // A command that cannot grow skips the lock, which may be taken for the slow preview of a large tenant.
+        return mayGrow(command) || command instanceof ImportStep.BeginImport ? reserveUnderLock(command) : Growth.NONE;
     }
 
-    private synchronized Growth reserveAlone(ControlCommand command) {
+    private synchronized Growth reserveUnderLock(ControlCommand command) {
         Growth growth = growth(command);
-        advance(growth.tenantId, growth.controlBytes + growth.shardBytes);
+        changeReservation(growth.tenantId, growth.controlBytes + growth.shardBytes);
         return growth;
     }
 
-    /** Ends the advance for the control state, once the command has been applied or has failed. */
+    /** Releases the heap that was reserved for the control state, once the command has been applied or has failed. */
     public void logged(Growth growth) {
-        advance(growth.tenantId, -growth.controlBytes);
+        changeReservation(growth.tenantId, -growth.controlBytes);
     }
 
-    /** Ends the advance for the shards, once they have charged the new definitions themselves. */
+    /** Releases the heap that was reserved for the shards, once they have charged the new definitions themselves. */
     public void counted(Growth growth) {
-        advance(growth.tenantId, -growth.shardBytes);
+        changeReservation(growth.tenantId, -growth.shardBytes);
     }
 
-    private void advance(long tenantId, long bytes) {
+    private void changeReservation(long tenantId, long bytes) {
         if (bytes != 0) {
-            advances.merge(tenantId, bytes, (sum, added) -> sum + added == 0 ? null : sum + added);
+            reservations.merge(tenantId, bytes, (sum, added) -> sum + added == 0 ? null : sum + added);
             account.charge(tenantId, HeapUse.QUEUES, bytes);
         }
     }

@@ -37,13 +37,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the entries of the control log. They are JSON, because that log is small and people read it when
- * something has gone wrong. The layout is {@code
+ * Encodes and decodes the entries of the control log, which stores the changes of tenants, definitions and nodes. They
+ * are JSON, because that log is small and people read it when something has gone wrong. The layout is {@code
  * {"v":1,"type":"PUT_TENANT","timeMs":…,"who":…,"from":…,"requestId":…,"body":{…}}}.
  *
- * <p>{@code v} is the {@link FormatVersion} that a reader must know. Unknown fields, types and values are errors: a
- * replica that skipped one would drift from the others. So a new field is null, and not written, until it is used, and
- * {@link ControlCommand#since} of a command that uses it names the version that brought it.
+ * <p>{@code v} is the {@link FormatVersion} that a reader must support. Unknown fields, types and values are errors,
+ * because a replica that skipped one would diverge from the others. A field that a later release adds is therefore
+ * null, and not written, unless a command uses it. Such a command returns the field's format version from
+ * {@link ControlCommand#since}, and is refused until all nodes allow that version.
  */
 public final class EntryCodec {
     private final ObjectMapper mapper = mapper();

@@ -9,20 +9,22 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import java.util.List;
 
 /**
- * Replaces the cluster's nodes in the control state, for a restore or a recovery onto other nodes. It changes the state
- * without log entries, so a new snapshot must follow.
+ * Replaces the cluster's nodes in the {@link ControlState}, when a cluster is restored from a backup or recovered from
+ * surviving logs while no node runs. It changes the state without appending log entries, so the caller must write a new
+ * snapshot afterwards.
  */
 public final class MembershipReset {
     /**
-     * The jump of the log index. Ids and revisions are log indexes, and those from the lost end of the log must not be
-     * reused.
+     * How far the control log's index is advanced. Ids and revisions are derived from that index. The log may have lost
+     * its last entries, whose ids the data shards may still have, so those indexes must not be used again.
      */
     private static final long INDEX_GAP = 1 << 24;
 
     private MembershipReset() {}
 
     /**
-     * Forms the cluster again. The nodes get new numbers, so the shards end all former clients.
+     * Assigns the shards to the given nodes, as for a new cluster. The nodes get new numbers, so the data shards treat
+     * all consumers and producers of the former nodes as disconnected.
      *
      * @param nodes the sorted ids
      */

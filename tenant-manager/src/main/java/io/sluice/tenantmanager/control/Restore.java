@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The command that puts an archive's plans, tenants and audit records into the control state unchanged. Its sender has
- * validated them, has given them ids of this entry, and writes the definitions to the data shards itself.
+ * The control command that puts an archive's plans, tenants and audit records into the control state, without
+ * validation. It is written during an offline import by {@code ControlSeed}, which derives the ids from this entry's
+ * log index. It creates no tasks for the data shards, because the import writes their definitions itself.
  *
- * <p>It leaves no audit record of its own, because one for each tenant would evict the restored records.
+ * <p>It leaves no audit record of its own. The audit log has a size limit, so one record for each tenant would evict
+ * the restored records.
  */
 public record Restore(List<Plan> plans, List<TenantRecord> tenants, List<AuditRecord> audit) implements ControlCommand {
     @Override

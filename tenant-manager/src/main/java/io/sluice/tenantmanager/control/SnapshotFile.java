@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Writes and reads the snapshot of the control state. The file has a line
+ * Writes and reads the Raft snapshot of the {@link ControlState}. The file has a line
  * {@code sluice-control <layout> <CRC32C of the rest, hex>}, followed by the state as JSON.
  */
 public final class SnapshotFile {

@@ -51,8 +51,8 @@ public final class CompiledPermissions implements Permissions {
     }
 
     /**
-     * Computes the result of {@link #withAllTopics}, or null if that adds nothing. It adds both publish and consume,
-     * because a session that only consumes has transactions too.
+     * Computes the result of {@link #withAllTopics}, or null if that adds nothing. It adds the permission to publish
+     * even for a key that may only consume, because such a session also sends transactions.
      */
     private @Nullable Permissions widen(List<String> permissions) {
         String group = TopicRules.QUEUE.group();

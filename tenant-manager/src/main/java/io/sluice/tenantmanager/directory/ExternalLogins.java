@@ -19,13 +19,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates clients that present a JWT or a certificate, and gives them the permissions of the first matching login
- * rule of their tenant. A person with a token of the sign-in provider gets the permissions of their grants. Safe for
- * any thread.
+ * Authenticates clients that present a JWT or a certificate instead of an API key, for the {@link TenantDirectory}.
+ * Safe for any thread.
+ *
+ * <p>A tenant's <em>login rules</em> map the claims of a JWT or certificate to permissions, and the first matching rule
+ * applies. A person may instead present a JWT of the cluster's <em>sign-in provider</em> (OpenID Connect), and then
+ * gets the permissions that the operator has granted to their user groups.
  */
 final class ExternalLogins {
     /**
-     * A login rule's name with this prefix takes the place of an API key's name. Those names cannot contain a colon.
+     * A client that logs in by a rule gets this prefix plus the rule's name as its key name. That cannot collide with
+     * an API key's name, which has no colon.
      */
     static final String RULE_PREFIX = "login:";
 
@@ -83,6 +87,7 @@ final class ExternalLogins {
         });
     }
 
+    /** Grants the login of a connection that the gateway opens internally, without any check. */
     AuthResult.Granted byVouching(Credential.Vouched vouched) {
         Principal principal = new Principal(
                 vouched.tenantId(), vouched.tenant(), vouched.keyName(), CompiledPermissions.of(vouched.permissions()));
@@ -131,7 +136,8 @@ final class ExternalLogins {
     }
 
     private AuthResult.Granted grant(String name, SignedClaims signed, Decision decision) throws LoginRefused {
-        // Read first: if the tenant is replaced meanwhile, this id is gone and the login fails.
+        // Read the tenant before its rules. If another tenant takes over the name in between, the login gets the id of
+        // the deleted tenant and fails, instead of entering the new tenant under the old one's rules.
         TenantRecord tenant = state.tenant(name);
         Match match = decision.decide();
         if (tenant == null) {
@@ -148,8 +154,8 @@ final class ExternalLogins {
     }
 
     /**
-     * Tracks whether a login is still valid. It repeats the decision only after an expiry, or after a change of the
-     * rules or of the issuer's keys.
+     * Tracks whether a login is still valid. After the first check, it matches the claims again only after an expiry,
+     * or after a change of the rules or of the issuer's keys.
      */
     private final class LoginValidity implements AuthResult.External {
         private final String tenant;

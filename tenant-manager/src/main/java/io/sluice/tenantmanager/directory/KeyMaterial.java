@@ -10,10 +10,11 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /**
- * Generates random secrets, access key ids and account numbers, and hashes secrets for storage.
+ * Generates the random secrets of API keys, access key ids and account numbers, and hashes secrets for storage.
  *
- * <p>A generated secret has 256 random bits, and that of a device key 144. It cannot be guessed, so a plain SHA-256 is
- * enough. A secret that a caller supplies must pass {@link SecretStrength}.
+ * <p>A generated secret has 256 random bits, or 144 for a device key (an API key for one device of a fleet). It cannot
+ * be guessed, so a plain SHA-256 is enough, without a salt or a slow hash. A secret that a caller supplies must pass
+ * {@link SecretStrength}.
  */
 public final class KeyMaterial {
     /** The pattern of an access key id. Its 85 random bits make collisions negligible. */
@@ -58,7 +59,7 @@ public final class KeyMaterial {
         return of(Kind.KEY, bytes);
     }
 
-    /** Returns the secret of that kind that begins with these unpredictable bytes, of which 32 are enough. */
+    /** Builds a secret of that kind from the first of these unpredictable bytes. No kind needs more than 32. */
     public static HashedSecret of(Kind kind, byte[] bytes) {
         return of(kind.prefix
                 + Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(bytes, kind.byteCount)));

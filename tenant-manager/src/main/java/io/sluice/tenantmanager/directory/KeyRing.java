@@ -19,8 +19,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates, wraps and unwraps the storage keys with which tenants' messages are encrypted at rest. To <em>wrap</em> a
- * key is to encrypt it with the cluster's secret. Unwrapped keys exist only in memory. Safe for any thread.
+ * Generates, wraps and unwraps the <em>storage keys</em>, one per tenant, with which messages are encrypted at rest. To
+ * <em>wrap</em> a key is to encrypt it with the cluster's secret, so that it can be stored in the control log.
+ * Unwrapped keys exist only in memory. Safe for any thread.
  */
 public final class KeyRing implements StorageKeys {
     private static final String PURPOSE = "storage key";
@@ -60,8 +61,9 @@ public final class KeyRing implements StorageKeys {
     }
 
     /**
-     * Returns up to {@code max} wrappings to log: new storage keys for tenants without one, and then existing keys that
-     * are not yet wrapped with the first key of the cluster's secret.
+     * Returns up to {@code max} wrapped keys that the caller should append to the control log. New keys for tenants
+     * without one come first, if encryption is on. Then follow existing keys, wrapped again because the cluster's
+     * secret has a new first key.
      */
     public List<Wrapping> due(int max) {
         Encryption now = state.encryption();
@@ -83,7 +85,10 @@ public final class KeyRing implements StorageKeys {
         return due;
     }
 
-    /** Returns whether the control shard has accepted this secret for some node. All nodes then have its first key. */
+    /**
+     * Returns whether some node has registered in the control shard with the same cluster secret as this node's.
+     * Registration checks that all other nodes have the secret's first key, so they can unwrap what this node wraps.
+     */
     public boolean isAccepted() {
         return state.cluster().members().stream()
                 .anyMatch(member -> member.secretIds().equals(clusterKeyIds));

@@ -12,8 +12,9 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 
 /**
- * Builds the {@link LinkView} of a link from the control state: whether it may copy now, and if not, why. Safe for any
- * thread.
+ * Builds the {@link LinkView} of a link from the control state: whether it may copy now, and if not, why. A link copies
+ * a stream of one tenant (the <em>owner</em>) into a queue of another (the <em>reader</em>), and needs the owner's
+ * {@link Offer}. Safe for any thread.
  */
 public record LinkViews(ControlState state) {
     /** This text must not reveal to the reader what has happened to the owner. */

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Remembers the most recently revoked secrets in memory, so that the node can report a client that still uses one. Safe
- * for any thread.
+ * Remembers the hashes of the last 1,000 revoked secrets of API keys, in memory. When a login fails, the node can then
+ * tell the operator that a client still uses a revoked secret, and of which key. Safe for any thread.
  */
 final class RevokedKeys {
     private static final int MAX = 1_000;
@@ -28,6 +28,7 @@ final class RevokedKeys {
         };
     }
 
+    /** Remembers the tenant of a revoked signing key. */
     synchronized void addSigner(String accessKeyId, String tenant) {
         tenantsByAccessKeyId.put(accessKeyId, tenant);
     }

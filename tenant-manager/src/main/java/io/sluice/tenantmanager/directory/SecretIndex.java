@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the valid secrets of all tenants' API keys to their logins. A lookup uses the SHA-256 of the presented secret,
- * so its duration reveals neither a secret nor whether the tenant exists. Any thread may read it; one thread changes
- * it.
+ * Finds the login that belongs to a tenant's name and the secret of an API key. It has the valid secrets of all tenants
+ * in one map, keyed by the name and the secret's SHA-256. The duration of a lookup therefore reveals neither a secret
+ * nor whether the tenant exists. Any thread may read it; one thread changes it.
  */
 final class SecretIndex {
     private final Map<Shown, AuthResult.Granted> grants = new ConcurrentHashMap<>();

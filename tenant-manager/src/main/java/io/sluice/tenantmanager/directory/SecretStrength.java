@@ -5,8 +5,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses supplied secrets that are plainly not random, or that a protocol could not carry. It cannot prove that a
- * secret is random. The thresholds refuse fewer than one in a million random secrets, even short ones in hex.
+ * Validates a secret that a user supplies for an API key instead of letting the server generate one. It refuses secrets
+ * that are plainly not random, or that a protocol could not carry. It cannot prove that a secret is random. The
+ * thresholds refuse fewer than one in a million random secrets, even short ones in hex.
  */
 public final class SecretStrength {
     private static final int MIN_CHARS = 32;

@@ -14,11 +14,12 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the request signatures of signing keys: those of AWS Signature Version 4, and the plain HMACs of RocketMQ's
- * clients. It caches the keys that Version 4 derives from the secret, day, region and service.
+ * Verifies signed requests: those of AWS Signature Version 4, and the plain HMACs of RocketMQ's clients. Such a request
+ * names an API key by its <em>access key id</em>, and is signed with the key's secret. The class caches the keys that
+ * Version 4 derives from the secret, day, region and service.
  *
- * <p>An unknown access key id takes the same steps as a known one, with a random dummy secret. So the duration does not
- * reveal which ids exist. Safe for any thread.
+ * <p>Each {@code check} tries two secrets, because a key has two during its rotation. A random dummy replaces a missing
+ * one, also for an unknown access key id. So the duration does not reveal which ids exist. Safe for any thread.
  */
 final class Signatures {
     private static final Pattern ACCESS_KEY_ID = Pattern.compile(KeyMaterial.ACCESS_KEY_ID);
@@ -33,7 +34,7 @@ final class Signatures {
     private final Secret dummySecret;
     private final ConcurrentHashMap<Use, SecretKeySpec> derived = new ConcurrentHashMap<>();
 
-    /** A secret with what it grants. */
+    /** A decrypted secret, with the login that it grants; null for the dummy. */
     record Secret(String text, AuthResult.@Nullable Granted granted) {
         @Override
         public String toString() {

@@ -6,11 +6,12 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts the secrets of signing keys for the control log, and decrypts them. A hash would not suffice, because
- * verifying a signature needs the secret itself.
+ * Encrypts ({@link #seal}) and decrypts ({@link #open}) the secrets of signing keys, which are API keys whose clients
+ * sign their requests. Other secrets are stored only as hashes, but verifying a signature needs the secret itself, so
+ * the control log stores these encrypted with the cluster's secret.
  *
- * <p>The result is {@code KEY:BASE64}, where {@code KEY} is the id of the cluster's key that encrypted it. It can be
- * decrypted only for the same tenant and access key id. Safe for any thread.
+ * <p>The encrypted form is {@code KEY:BASE64}, where {@code KEY} is the id of the key in the cluster's secret that was
+ * used. It can be decrypted only for the same tenant and access key id. Safe for any thread.
  */
 public final class SigningSecrets {
     private static final String PURPOSE = "signing key";

@@ -38,12 +38,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements the {@link Directory} from this node's replica of the control state. It has an immutable
- * {@link TenantEntry} for each tenant, which it replaces when the control shard changes the tenant. It then notifies
- * the listeners of the differences.
+ * Authenticates clients and looks up tenants, groups and queues, from this node's replica of the {@link ControlState}.
+ * It has an immutable {@link TenantEntry} for each tenant. After an entry of the control log has changed a tenant,
+ * {@link #update} rebuilds that tenant's entry, and notifies the listeners of the differences.
  *
- * <p><i>Confined to:</i> {@link #update} and {@link #reload} run on the control shard's apply thread. All other methods
- * are safe for any thread.
+ * <p>It refuses all logins in two cases. It is <em>stale</em> when the control shard's leader has been unreachable for
+ * some seconds. It is <em>outdated</em> when it has lacked, for some seconds, a change that another node has applied;
+ * existing sessions must then end too.
+ *
+ * <p><i>Confined to:</i> {@link #update}, {@link #reload} and {@link #complete} run on the control shard's apply
+ * thread. All other methods are safe for any thread.
  */
 public final class TenantDirectory implements Directory {
     private static final Logger LOG = LoggerFactory.getLogger(TenantDirectory.class);
@@ -71,7 +75,10 @@ public final class TenantDirectory implements Directory {
     private volatile long completeIndex;
     /** The imports as of {@link #completeIndex}. */
     private volatile List<StagedTenant> imports = List.of();
-    /** The moves as of {@link #completeIndex}, so that a move never ends here before its group has its new shard. */
+    /**
+     * The unfinished moves of groups between shards, as of {@link #completeIndex}. A move is thus listed until this
+     * directory shows the group in its new shard.
+     */
     private volatile List<ShardTask> moves = List.of();
 
     /** @param nowMs the cluster's time */
@@ -88,8 +95,8 @@ public final class TenantDirectory implements Directory {
     }
 
     /**
-     * Marks the directory as caught up. From now on, an unknown tenant does not exist; before, it may just not be
-     * applied yet.
+     * Marks the directory as caught up with the control log. Until then, a failed login gets {@code UNAVAILABLE},
+     * because the entry that creates its tenant or key may not have been applied yet.
      */
     public void caughtUp() {
         caughtUp = true;
@@ -208,7 +215,8 @@ public final class TenantDirectory implements Directory {
                 || imports.stream().anyMatch(staged -> staged.tenant().id() == tenantId)) {
             return false;
         }
-        // The outboxes within a deleted group must last until its shard has paused them.
+        // A soft-deleted group does not count as gone until its shard has confirmed the deletion. Otherwise messages in
+        // transit to it would be dropped before the shard has paused their forwarding.
         if (state.tasks().values().stream()
                 .anyMatch(task -> task.groupId() == groupId && task.kind() == ShardTask.Kind.KEEP_DELETED)) {
             return false;
@@ -309,7 +317,7 @@ public final class TenantDirectory implements Directory {
                     ErrorCode.TENANT_SUSPENDED, "tenant '" + entry.view().name() + "' is suspended: ask the operator");
         }
         return new AuthResult.Granted(
-                RolePermissions.of(granted.principal(), state),
+                MergeSourcePermissions.of(granted.principal(), state),
                 granted.secretId(),
                 granted.keySeed(),
                 granted.external());
@@ -363,8 +371,8 @@ public final class TenantDirectory implements Directory {
     }
 
     /**
-     * Returns whether the API key has expired. An expired key is soon revoked, but only while the control shard has a
-     * leader.
+     * Returns whether the API key has expired. The control shard soon revokes an expired key, but cannot while it has
+     * no leader, so each login checks the time too.
      */
     private boolean hasExpired(TenantEntry entry, AuthResult.Granted granted) {
         Key key = entry.tenant().keys().get(granted.principal().keyName());

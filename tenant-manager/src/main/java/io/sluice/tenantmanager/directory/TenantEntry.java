@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One tenant's entry in the directory: its record, the view that clients see, and its decrypted signing keys.
- * Immutable.
+ * What the {@link TenantDirectory} caches for one tenant: its stored record, the view that sessions read, and its
+ * signing keys (API keys for signed requests) with their decrypted secrets. Immutable.
  */
 record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
     private static final Logger LOG = LoggerFactory.getLogger(TenantEntry.class);
@@ -116,8 +116,9 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
     }
 
     /**
-     * Returns how many partitions of a queue are usable. Partitions that were created together appear together, so that
-     * a message key changes its partition only once.
+     * Returns how many partitions of a queue are usable. Partitions that were created by one command become usable
+     * together, once their shards have confirmed all of them. Otherwise the count would grow in steps, and each step
+     * would map message keys to other partitions.
      */
     private static int readyPartitions(List<GroupRecord> siblings, QueueRecord first) {
         int earlierCount = 0;

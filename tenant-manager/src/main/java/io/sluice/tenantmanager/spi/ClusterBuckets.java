@@ -4,8 +4,9 @@ import io.sluice.tenantmanager.api.Limits;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The token buckets that all nodes of the cluster share. The module {@code app} implements them with Bucket4j on
- * Hazelcast, in its package {@code grid}.
+ * The token buckets that all nodes share, so that a tenant's rate limit applies to the sum over the cluster. A node
+ * <em>leases</em> tokens: it takes a batch of them from a shared bucket, and spends them locally. The module
+ * {@code app} implements the buckets with Bucket4j on Hazelcast, which names call the <em>grid</em>.
  *
  * <p>An implementation must not block, and must be safe for any thread. Each call of a bucket is one network round
  * trip. Its stage may complete late, fail, or never complete, and the caller must handle all three.
@@ -40,8 +41,8 @@ public interface ClusterBuckets {
     /** One bucket. */
     interface ClusterBucket {
         /**
-         * Takes {@code debt} tokens unconditionally, even if the bucket becomes negative. Then takes up to
-         * {@code ahead} of the remaining tokens as a lease. Neither argument is negative.
+         * Takes {@code debt} tokens, which this node has already spent, even if the bucket's count becomes negative.
+         * Then leases up to {@code ahead} of the remaining tokens for future use. Neither argument is negative.
          */
         CompletionStage<Balance> settle(long debt, long ahead);
 
@@ -49,8 +50,8 @@ public interface ClusterBuckets {
         CompletionStage<Void> giveBack(long tokens);
 
         /**
-         * Changes the rate and the burst. Remaining tokens are capped at the new burst, and a debt at one second of the
-         * new rate.
+         * Changes the rate and the burst. Remaining tokens are capped at the new burst, and a negative count at one
+         * second's refill.
          */
         CompletionStage<Void> configure(Limits.Rate rate);
     }
@@ -59,7 +60,7 @@ public interface ClusterBuckets {
      * The result of {@link ClusterBucket#settle}.
      *
      * @param granted the tokens that were leased
-     * @param left the tokens that remain in the bucket; negative while there is a debt
+     * @param left the tokens that remain in the bucket; negative if more were taken than it had
      */
     record Balance(long granted, long left) {}
 }

@@ -56,8 +56,8 @@ public interface ClusterView {
     }
 
     /**
-     * Returns the cluster's time in ms since 1970. It never goes back, and jumps forward only while it is provisional.
-     * Every decision that depends on time uses it.
+     * Returns the cluster's time in ms since 1970, which the nodes agree on and use instead of their own wall clocks.
+     * It never goes back, and jumps forward only while {@link #isTimeProvisional} is true.
      */
     default long nowMs() {
         return System.currentTimeMillis();

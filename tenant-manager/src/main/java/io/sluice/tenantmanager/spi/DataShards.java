@@ -35,8 +35,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands and queries that the tenant manager sends to the data shards. The module {@code app} implements it with
- * the shard router. When a shard has no leader, futures fail with a cause that says UNAVAILABLE.
+ * The commands and queries that the tenant manager sends to the data shards, which are the Raft logs that store queue
+ * groups and their messages. The module {@code app} implements it, and routes each call to the shard's leader. When a
+ * shard has no leader, futures fail with a cause that says UNAVAILABLE.
+ *
+ * <p>A {@code controlIndex} is the index of the control log's entry that ordered a change. By it, a shard recognizes a
+ * command that is outdated or retransmitted.
  */
 public interface DataShards {
     /** Number of data shards; groups are placed on {@code 0..count-1}. */
@@ -64,18 +68,23 @@ public interface DataShards {
     Future<Void> deleteGroup(int shard, long tenantId, long groupId, long controlIndex);
 
     /**
-     * @param anew whether the purge also drops the messages of pull receives, and forgets which messages the queue has
-     *     seen
+     * Drops the waiting messages of a queue.
+     *
+     * @param anew whether the purge also drops the unacked messages of pull requests, and clears the queue's
+     *     deduplication history
      */
     Future<Void> purgeQueue(int shard, long tenantId, long groupId, long controlIndex, long queueId, boolean anew);
 
-    /** Starts or stops the redrive of a queue. Completes with the number of messages to move. */
+    /** Starts or stops moving a queue's messages to other queues. Completes with the number of messages to move. */
     Future<Long> redrive(int shard, long tenantId, long groupId, RedriveCommand redrive);
 
     /** Redrives or drops single messages. Completes with the number of messages that it affected. */
     Future<Long> pick(int shard, long tenantId, long groupId, PickMessagesCommand pick);
 
-    /** Decides a scheduled or prepared message of a home group. Only from format version 6 on. */
+    /**
+     * Decides the outcome of a scheduled message, or of a prepared one that waits for its commit or rollback. Needs
+     * format version 6.
+     */
     Future<DeferralOutcome> decide(int shard, long tenantId, long groupId, DecideCommand decide);
 
     /** Starts or continues the move of a group to another shard. Completes within seconds with the move's progress. */
@@ -133,7 +142,7 @@ public interface DataShards {
             int shard, long tenantId, long groupId, long queueId, String subscription, boolean paused);
 
     /**
-     * Moves a subscription of a stream.
+     * Moves a stream's subscription to another offset.
      *
      * @return the shard's refusal, if there is one
      */
@@ -142,7 +151,7 @@ public interface DataShards {
     /** Truncates a stream. Completes with the result that {@link TruncateCommand} describes. */
     Future<Long> truncate(int shard, long tenantId, long groupId, TruncateCommand truncate);
 
-    /** Sends a command once. Completes with the refusal of the machine, if there is one. */
+    /** Sends a command once, without retransmitting it. Completes with the shard's refusal, if there is one. */
     Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command);
 
     /** Sends a change of exchanges, bindings or policies once. */

@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a link, as reported by the node that runs it. Immutable.
+ * The progress of a link, as the node that runs it reports it to the admin API and the metrics. A link continuously
+ * copies one tenant's stream (its <em>source</em>) into a queue of another tenant (its <em>target</em>). Immutable.
  *
  * @param reader the name of the link's tenant
  * @param name the source, as {@code OWNER:GROUP/QUEUE}
@@ -31,12 +32,12 @@ public record LinkStatus(
                 List.of((double) lag(), stalledMs / 1e3, missed, missedMs() / 1e3));
     }
 
-    /** Returns 0 if it is not known. */
+    /** Returns {@link Progress#lag}, or 0 if the progress is not known. */
     public long lag() {
         return progress == null ? 0 : progress.lag;
     }
 
-    /** Returns 0 if it is not known. */
+    /** Returns when the link last missed an offset, or 0 if it never has or the progress is not known. */
     public long missedMs() {
         return progress == null ? 0 : progress.missedMs;
     }
@@ -52,10 +53,10 @@ public record LinkStatus(
     public record Progress(long lag, long missed, long missedMs, long lookedMs) {}
 
     /**
-     * A message at which a partition is stalled.
+     * A message that the target refuses, and that therefore stalls the copying of its partition.
      *
-     * @param cursor the stored cursor of the partition
-     * @param missed the offsets between the cursor and the message that the link could not copy
+     * @param cursor the link's stored read offset in the partition
+     * @param missed the number of offsets between the cursor and the message that the link could not copy
      */
     public record Blocked(int partition, long offset, long cursor, long missed) {}
 }

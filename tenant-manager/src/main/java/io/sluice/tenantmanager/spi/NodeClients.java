@@ -5,7 +5,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Lists and closes the client connections of this node, for the admin API. Safe for any thread. */
+/**
+ * Lists and closes the client connections of this node, for the admin API. A listed client has its <em>holds</em>,
+ * which are the reasons why the node currently delays it. Safe for any thread.
+ */
 public interface NodeClients {
     /** The hold of a client whose consumers have used up their prefetch, because it does not ack. */
     String ACKS = "acks";
@@ -81,7 +84,12 @@ public interface NodeClients {
             List<Consumer> consuming,
             List<String> heldBy) {}
 
-    /** @param queue as {@code group/queue} @param unacked messages that it was sent and did not settle */
+    /**
+     * One consumer of a client.
+     *
+     * @param queue as {@code group/queue}
+     * @param unacked the number of messages that it was sent and has not yet acked or rejected
+     */
     record Consumer(String queue, int prefetch, long unacked) {
         /** Returns whether the consumer has used up its prefetch, and so gets no more messages until it acks. */
         public boolean isFull() {

@@ -2,7 +2,10 @@ package io.sluice.tenantmanager.spi;
 
 import org.jspecify.annotations.Nullable;
 
-/** The links that run on this node. Safe for any thread. */
+/**
+ * Reports to the admin API on the links that run on this node. A link copies one tenant's stream into a queue of
+ * another tenant. Safe for any thread.
+ */
 public interface NodeLinks {
     /** Returns the status of a link, which is at most a second old, or null if the link does not run here. */
     @Nullable

@@ -2,7 +2,10 @@ package io.sluice.tenantmanager.spi;
 
 import java.util.List;
 
-/** Searches the recent trace events of messages that this node has recorded. Safe for any thread. */
+/**
+ * Searches this node's recent trace events, for the admin API. A trace event records one thing that happened to a
+ * message, such as its publish, delivery or ack. Safe for any thread.
+ */
 public interface NodeTraces {
     int MAX_FOUND = 500;
 

@@ -3,7 +3,11 @@ package io.sluice.tenantmanager.spi;
 import io.sluice.protocol.FormatVersion;
 import java.io.IOException;
 
-/** The {@link FormatVersion} that this node lets its cluster use. Safe for any thread. */
+/**
+ * The newest {@link FormatVersion} that this node lets its cluster use. The cluster uses a version only once all nodes
+ * allow it. After an upgrade, a node may allow less than it can read (a <em>version hold</em>), so that a rollback
+ * stays possible. Safe for any thread.
+ */
 public interface OwnVersion {
     /** The version of a node without a version hold. */
     OwnVersion NEWEST = new OwnVersion() {

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the token buckets for tenants' rate limits. The buckets are either local to this node, or lease their tokens
- * from buckets that the whole cluster shares.
+ * Provides the token buckets for tenants' rate limits. A bucket is either local to this node, or <em>leases</em> its
+ * tokens: it fetches them in batches from a bucket in Hazelcast that the whole cluster shares.
  *
  * <p>An implementation must use local memory only, must not block, and must be safe for any thread.
  */
@@ -25,12 +25,12 @@ public interface TokenSource extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** The token bucket of one rate limit. It is <em>in debt</em> while more tokens were taken than it had. */
+    /** The token bucket of one rate limit. It is <em>in debt</em> while its token count is negative. */
     interface TokenBucket {
         /**
          * Takes the tokens unconditionally, even if that causes a debt.
          *
-         * @return the nanoseconds until the debt is repaid; 0 if there is none
+         * @return the nanoseconds until the refill has brought the count back to zero; 0 if it is not negative
          */
         long take(long tokens);
 

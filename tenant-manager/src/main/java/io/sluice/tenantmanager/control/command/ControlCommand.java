@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of the control log; every change of the control state is one. A null field leaves the current value
- * unchanged, or gives a new object the default.
+ * A command of the control log, the Raft log that stores tenants, API keys, queue definitions and the cluster's nodes.
+ * While the cluster runs, every change of these is such a command. In a command that creates or changes an object, a
+ * null field leaves the current value unchanged, or gives a new object the default.
  *
  * <p>Commands are stored as JSON, so the names of their components must not change.
  */
@@ -359,8 +360,8 @@ public interface ControlCommand {
     }
 
     /**
-     * Records a purge in the audit log and gives it a control index. The proposer sends the purge to the shard
-     * afterwards.
+     * Records a purge in the audit log. The node that appended this command then sends the purge to the data shard,
+     * with this entry's log index as its id.
      */
     record PurgeQueue(String tenant, String group, String queue) implements ControlCommand {
         @Override
@@ -430,7 +431,7 @@ public interface ControlCommand {
     }
 
     /**
-     * Cancels a move that the group's current shard has given up.
+     * Cancels a group's move after its current shard has reported that the move failed.
      *
      * @param task the id of the move's task
      */
@@ -463,7 +464,7 @@ public interface ControlCommand {
         }
     }
 
-    /** Removes the tasks that data shards have confirmed. It is not audited. */
+    /** Reports that data shards have carried out these {@code ShardTask}s, which removes them. It is not audited. */
     record ConfirmTasks(List<Long> tasks) implements ControlCommand {
         @Override
         public String action() {
@@ -519,8 +520,8 @@ public interface ControlCommand {
     /**
      * The requested settings of an API key.
      *
-     * @param hash the hash of its secret. A generated secret is used only if the name is new; a supplied one must match
-     *     an existing key's
+     * @param hash the hash of its secret. If a key of this name exists, a generated secret is ignored, and a supplied
+     *     one must match that key's
      * @param seed set if the caller supplied the secret. The hash cannot serve as the {@link Key#seed} then, because an
      *     earlier key may have had the same secret
      */

@@ -30,7 +30,7 @@ public sealed interface ControlResult {
             return new Refused(Reason.INVALID, field, message);
         }
 
-        /** Returns a refusal with this reason, or null if the reason is null. */
+        /** Returns a {@code FORBIDDEN} refusal with this text, or null if the text is null. */
         public static @Nullable Refused forbidden(@Nullable String why) {
             return why == null ? null : new Refused(Reason.FORBIDDEN, "", why);
         }

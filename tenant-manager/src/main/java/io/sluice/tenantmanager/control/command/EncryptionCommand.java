@@ -4,7 +4,10 @@ import io.sluice.tenantmanager.control.tenants.Encryption.WrappedKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that switch encryption at rest on or off, and that store tenants' storage keys. */
+/**
+ * The control commands that switch encryption at rest on or off, and that store tenants' storage keys. A <em>storage
+ * key</em> encrypts one tenant's messages, and is stored <em>wrapped</em> (encrypted) with the cluster's secret.
+ */
 public sealed interface EncryptionCommand extends ControlCommand {
     @Override
     default int since() {
@@ -33,7 +36,10 @@ public sealed interface EncryptionCommand extends ControlCommand {
     }
 
     /**
-     * @param before the key that the tenant must currently have, so that a deposed leader cannot replace a key in use
+     * One tenant's newly wrapped key.
+     *
+     * @param before the key that the tenant must currently have, or null for none. Otherwise the wrapping is ignored,
+     *     so that a deposed leader cannot replace a key that is in use
      */
     record Wrapping(long tenantId, @Nullable WrappedKey before, WrappedKey after) {}
 }

@@ -4,7 +4,10 @@ import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.identity.Identities;
 import io.sluice.tenantmanager.control.identity.OperatorRole;
 
-/** The commands that change {@link Identities}. */
+/**
+ * The control commands that change {@link Identities}: the tokens of named operators, the identity providers, and each
+ * tenant's settings for logins by JWT or certificate.
+ */
 public sealed interface IdentityCommand extends ControlCommand {
     @Override
     default int since() {
@@ -86,7 +89,11 @@ public sealed interface IdentityCommand extends ControlCommand {
         }
     }
 
-    /** Adds a revocation. @param claim {@code CLAIM=VALUE} */
+    /**
+     * Revokes the tenant's logins by JWT or certificate that have this claim.
+     *
+     * @param claim {@code CLAIM=VALUE}
+     */
     record RevokeLogin(String tenant, String claim) implements IdentityCommand {
         @Override
         public String action() {

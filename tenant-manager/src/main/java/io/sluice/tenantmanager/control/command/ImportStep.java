@@ -9,7 +9,11 @@ import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 
-/** The commands that import an exported tenant. The tenant is invisible to clients until {@link FinishImport}. */
+/**
+ * The control commands that import an exported tenant into a running cluster. After {@link BeginImport}, the tenant is
+ * <em>staged</em>: it has ids and shards, into which its messages are copied, but clients cannot see it until
+ * {@link FinishImport}.
+ */
 public sealed interface ImportStep extends ControlCommand {
     @Override
     default int since() {
@@ -41,7 +45,7 @@ public sealed interface ImportStep extends ControlCommand {
     }
 
     /**
-     * Makes the tenant visible, once the shards have adopted its groups.
+     * Makes the tenant visible, once the data shards have loaded its groups.
      *
      * @param keys its API keys, with their signing secrets encrypted for its new id
      * @param plan created if there is no plan of that name
@@ -61,8 +65,8 @@ public sealed interface ImportStep extends ControlCommand {
     }
 
     /**
-     * Adds a batch of API keys other than signing keys, which might not fit into one entry. The other steps omit those
-     * keys.
+     * Adds a batch of API keys other than signing keys. A tenant's keys might not fit into one log entry, so they are
+     * sent in such batches, and the other steps omit them.
      */
     record ImportKeys(String target, long tenantId, List<Key> keys) implements ImportStep {
         @Override

@@ -3,7 +3,10 @@ package io.sluice.tenantmanager.control.command;
 import io.sluice.protocol.FormatFeature;
 import java.util.List;
 
-/** The commands that revoke a tenant's API keys with a grace period, undelete them, and erase them. */
+/**
+ * The control commands that soft-delete, undelete and erase a tenant's API keys. A soft-deleted key, which names call
+ * <em>kept</em>, is revoked at once, but can be undeleted until its grace period ends.
+ */
 public sealed interface KeptKeyCommand extends ControlCommand {
     String tenant();
 
@@ -12,7 +15,7 @@ public sealed interface KeptKeyCommand extends ControlCommand {
         return FormatFeature.KEPT_KEYS.since();
     }
 
-    /** Revokes a key with a grace period. */
+    /** Soft-deletes a key, with the grace period {@code keepMs}. */
     record RetireKey(String tenant, String key, long keepMs) implements KeptKeyCommand {
         @Override
         public String action() {
@@ -44,7 +47,11 @@ public sealed interface KeptKeyCommand extends ControlCommand {
         }
     }
 
-    /** @param replace whether a key that has its name now is revoked, with a grace period of its own */
+    /**
+     * Makes a soft-deleted key valid again.
+     *
+     * @param replace whether another key that has taken the name is soft-deleted. Otherwise the command is then refused
+     */
     record UndeleteKey(String tenant, long id, String key, boolean replace) implements KeptKeyCommand {
         @Override
         public String action() {

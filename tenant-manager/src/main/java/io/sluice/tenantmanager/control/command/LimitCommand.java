@@ -4,7 +4,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.control.limits.LimitRule;
 import java.util.List;
 
-/** Changes the {@link LimitRule}s of a tenant. */
+/** The control commands that change a tenant's {@link LimitRule}s, such as a rate limit for one queue or API key. */
 public sealed interface LimitCommand extends ControlCommand {
     String tenant();
 

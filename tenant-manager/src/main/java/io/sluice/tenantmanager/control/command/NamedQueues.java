@@ -5,7 +5,10 @@ import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Extracts the specifications of the queues that a command creates or changes. */
+/**
+ * Extracts the requested settings of the queues that a control command creates or changes, whether the command is for a
+ * tenant, a group or a single queue.
+ */
 public final class NamedQueues {
     private NamedQueues() {}
 

@@ -48,7 +48,7 @@ public sealed interface NodeCommand extends ControlCommand {
             String host,
             int raftPort,
             @Nullable ReplicaPlan plan) implements NodeCommand {
-        /** Without a plan, the machine chooses the holders. */
+        /** Creates a command without a plan, for which {@code NodeRules} assigns the replicas when it is applied. */
         public AddNode(String node, String host, int raftPort) {
             this(node, host, raftPort, null);
         }
@@ -88,7 +88,7 @@ public sealed interface NodeCommand extends ControlCommand {
 
     /** Removes a node from the cluster permanently. */
     record RemoveNode(String node, @Nullable ReplicaPlan plan) implements NodeCommand {
-        /** Without a plan, the machine chooses the holders. */
+        /** Creates a command without a plan, for which {@code NodeRules} assigns the replicas when it is applied. */
         public RemoveNode(String node) {
             this(node, null);
         }

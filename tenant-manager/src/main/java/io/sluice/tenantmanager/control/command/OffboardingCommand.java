@@ -6,8 +6,9 @@ import io.sluice.tenantmanager.control.tenants.TenantContents;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that protect, soft-delete, undelete and purge tenants. They identify a soft-deleted tenant by its
- * account number, because names can be reused.
+ * The control commands that protect tenants from deletion, and that soft-delete, undelete and purge them. A
+ * soft-deleted tenant can be undeleted until its grace period ends; a purge erases its data. The commands identify a
+ * soft-deleted tenant by its account number, because its name can be reused.
  */
 public sealed interface OffboardingCommand extends ControlCommand {
     String tenant();
@@ -30,11 +31,12 @@ public sealed interface OffboardingCommand extends ControlCommand {
     }
 
     /**
-     * Deletes a tenant.
+     * Soft-deletes a tenant.
      *
      * @param keepMs the grace period; 0 purges at once
-     * @param terms null before {@code KEPT_GRACE}
-     * @param reason why it is purged at once, for the receipt; null if that was requested, or without terms
+     * @param terms null until the cluster enables {@code KEPT_GRACE}
+     * @param reason why the tenant is purged at once, for its {@code PurgeReceipt}; null if the user requested that, or
+     *     if {@code terms} is null
      */
     record RetireTenant(
             String tenant,
@@ -85,7 +87,7 @@ public sealed interface OffboardingCommand extends ControlCommand {
         }
     }
 
-    /** As {@link ControlCommand.SealSecret}, for a deleted tenant. */
+    /** Stores a soft-deleted tenant's signing secret, encrypted with another key of the cluster's secret. */
     record SealKeptSecret(String tenant, long account, String key, long id, String sealed)
             implements OffboardingCommand {
         @Override

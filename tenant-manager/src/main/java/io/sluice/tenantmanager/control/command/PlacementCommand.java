@@ -7,7 +7,10 @@ import io.sluice.tenantmanager.control.placement.ShardRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that change the roles of shards, and that place a tenant's groups or rebalance all groups. */
+/**
+ * The control commands that decide in which data shards queue groups are stored: they set a shard's {@link ShardRole},
+ * move one tenant's groups, or rebalance the whole cluster.
+ */
 public sealed interface PlacementCommand extends ControlCommand {
 
     @Override
@@ -16,9 +19,9 @@ public sealed interface PlacementCommand extends ControlCommand {
     }
 
     /**
-     * Moves a tenant's groups into a dedicated shard, or back into shared ones.
+     * Moves a tenant's groups into a shard that only this tenant uses, or back into shared ones.
      *
-     * @param nodes the holders of the dedicated shard, its preferred leader first; empty for any
+     * @param nodes the nodes that replicate the dedicated shard, its preferred leader first; empty for any
      */
     record PlaceTenant(String tenant, boolean dedicated, List<String> nodes) implements PlacementCommand {
         @Override

@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.control.command;
 import io.sluice.protocol.FormatFeature;
 
 /**
- * Records a completed backup. The control state stores only the last one.
+ * The control command that records a completed backup. The control state stores only the last one.
  *
  * @param takenMs the moment that the backup captures
  */

@@ -3,11 +3,14 @@ package io.sluice.tenantmanager.control.command;
 import io.sluice.protocol.FormatFeature;
 
 /**
- * Stores a block of usage records of one hour. The rows stay in this log entry, and {@code UsageIndex} refers to it. It
- * leaves no audit record.
+ * The control command that stores a <em>block</em>: one hour's usage statistics for a range of tenants. The rows are
+ * not copied into the control state, but stay in this log entry, whose index {@code UsageIndex} records. It leaves no
+ * audit record.
  *
- * @param rows of the tenants with ids from {@code firstTenantId} to {@code lastTenantId}, in Base64
- * @param replaces log index of the block that this one is a copy of, or 0
+ * @param hour the number of hours since 1970
+ * @param rows the statistics of the tenants with ids from {@code firstTenantId} to {@code lastTenantId}, in Base64
+ * @param replaces if this block is appended again so that an old log segment can be freed, the log index of the
+ *     original; otherwise 0
  */
 public record RecordUsage(long hour, long firstTenantId, long lastTenantId, String rows, long replaces)
         implements ControlCommand {

@@ -5,7 +5,11 @@ import io.sluice.protocol.QueueAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the offers or the links of a tenant. */
+/**
+ * The control commands by which tenants share streams. The stream's tenant makes an <em>offer</em> to another tenant,
+ * the <em>reader</em>. The reader accepts it by creating a <em>link</em>, which copies the stream into one of the
+ * reader's queues.
+ */
 public sealed interface ShareCommand extends ControlCommand {
     String tenant();
 
@@ -15,7 +19,8 @@ public sealed interface ShareCommand extends ControlCommand {
     }
 
     /**
-     * The offsets of a stream's partitions just before the command was logged. They decide where a link starts.
+     * The first and end offsets of a stream's partitions, read just before the command was appended to the control log.
+     * They decide where a link starts.
      *
      * @param streamId the queue id of partition 0
      * @param ends the offsets that the next messages get

@@ -7,7 +7,11 @@ import io.sluice.tenantmanager.control.tenants.KeptContents;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that soft-delete, undelete and erase a tenant's queues, groups and subscriptions. */
+/**
+ * The control commands that soft-delete (<em>retire</em>), undelete and erase a tenant's queues, groups and
+ * subscriptions. A soft-deleted item retains its messages, and can be undeleted, until its grace period ends. Erasing
+ * it removes them permanently.
+ */
 public sealed interface SoftDeleteCommand extends ControlCommand {
     String tenant();
 
@@ -49,7 +53,8 @@ public sealed interface SoftDeleteCommand extends ControlCommand {
      * Undeletes a soft-deleted queue or group.
      *
      * @param group with {@code queue}, its address from now on; {@code queue} is empty for a group
-     * @param merge whether the queue becomes a merge source; with null its name decides, as in format version 5
+     * @param merge whether the queue's messages are then moved into the queue that has taken its former name. With
+     *     null, the new name decides that, as in format version 5
      */
     record UndeleteItem(
             String tenant,
@@ -61,7 +66,7 @@ public sealed interface SoftDeleteCommand extends ControlCommand {
             this(tenant, id, group, queue, null);
         }
 
-        /** Whether it begins a merge of the deleted queue with that name. */
+        /** Returns whether the undeleted queue is to be merged into the queue that now has its former name. */
         public boolean merges(String deleted) {
             return merge == null ? queue.equals(QueueSurvey.mergeName(deleted)) : merge;
         }
@@ -83,9 +88,10 @@ public sealed interface SoftDeleteCommand extends ControlCommand {
     }
 
     /**
-     * Deletes a durable subscription with a grace period.
+     * Soft-deletes a durable subscription.
      *
-     * @param belowIds for each partition, the lowest id of a subscription that is newer than the request
+     * @param belowIds for each partition, the deletion applies only to a subscription with a lower id. That spares one
+     *     of the same name that was created after the request
      */
     record RetireSubscription(
             String tenant,

@@ -7,11 +7,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's credentials other than admin tokens and API keys: named operators, identity providers, and each
- * tenant's trusted issuers. Immutable.
+ * The part of the control state that stores the credentials other than admin tokens and API keys: the tokens of named
+ * operators, the identity providers, and each tenant's settings for logins by JWT or certificate. Immutable.
  *
- * @param trusts by the tenant's name
- * @param seed takes the place of {@link Key#seed} for clients without an API key; empty until it is needed
+ * @param trusts those settings, by the tenant's name
+ * @param seed a random secret that takes the place of {@link Key#seed} for clients without an API key; empty until it
+ *     is needed
  */
 public record Identities(
         SortedMap<String, OperatorToken> operators,
@@ -26,7 +27,12 @@ public record Identities(
         trusts = Collections.unmodifiableSortedMap(new TreeMap<>(trusts));
     }
 
-    /** @param origins {@code scheme://host[:port]} of each provider that nodes may call */
+    /**
+     * The cluster's settings for identity providers.
+     *
+     * @param origins {@code scheme://host[:port]} of each provider that nodes may call
+     * @param signIn the provider with which people sign in, or null
+     */
     public record Providers(List<String> origins, @Nullable SignInProvider signIn) {}
 
     public ClientTrust trustOf(String tenant) {
@@ -57,7 +63,10 @@ public record Identities(
         return new Identities(operators, providers, changed, seed.isEmpty() ? firstSeed : seed);
     }
 
-    /** Removes a tenant's trust and grants, so that a later tenant of the same name inherits no logins. */
+    /**
+     * Removes a tenant's login settings, and the permissions that the sign-in provider's user groups have in it. A
+     * later tenant of the same name thus inherits no logins.
+     */
     public Identities withoutTenant(String tenant) {
         SignInProvider signIn = providers.signIn();
         Providers left = signIn == null ? providers : new Providers(providers.origins(), signIn.without(tenant));

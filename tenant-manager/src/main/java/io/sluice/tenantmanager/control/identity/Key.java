@@ -5,17 +5,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant's API key: a name with permissions and one secret, or two secrets while it is rotated. Secrets are stored
- * only as hashes, except that those of a signing key are also stored encrypted.
+ * A tenant's API key: a name with permissions and one secret, or two secrets while it is rotated. Secrets are stored as
+ * hashes. A <em>signing key</em>, whose clients sign requests as AWS clients do, also stores its secrets encrypted
+ * (<em>sealed</em>), because verifying a signature needs the secret itself.
  *
  * @param permissions as they were given, for example {@code publish:orders/*}
- * @param seed a value that only nodes have, and that no rotation changes. It lets a client resume with the new secret
- *     what it began with the old one
+ * @param seed a value that only nodes have, and that no rotation changes. Nodes use it to recognize the key's clients,
+ *     so a client can resume with the new secret what it began with the old one
  * @param old the previous secret, while it is still valid
- * @param signing set if clients may also sign requests with the secret
+ * @param signing set for a signing key
  * @param expiry set if the key is revoked automatically
- * @param device true for a device key, otherwise null. A device key has short secrets, and is not part of its tenant's
- *     definition
+ * @param device true for a device key, otherwise null. A device key is created in bulk for one device of a fleet. It
+ *     has shorter secrets, and the file that declares its tenant does not list it
  */
 public record Key(
         String name,
@@ -34,15 +35,20 @@ public record Key(
     public record Expiry(long afterMs, String reason) {}
 
     /**
+     * The additional settings of a signing key.
+     *
      * @param accessKeyId names the key in a signature; no other key of the cluster has it
-     * @param group the home group, to which a queue name without a group refers
+     * @param group the queue group that is meant when the key's clients name a queue without a group
      */
     public record Signing(String accessKeyId, String group) {}
 
     /**
+     * One secret of the key.
+     *
      * @param id never reused
      * @param hash SHA-256 of the secret, in hex
-     * @param endsMs the machine time at which the secret becomes invalid; 0 if it lasts as long as the key
+     * @param endsMs when the secret becomes invalid, by the timestamps of the control log; 0 if it lasts as long as the
+     *     key
      * @param madeBy the name of the API key that created the secret; empty if an operator did
      * @param sealed the encrypted secret of a signing key; otherwise null
      */
@@ -62,7 +68,7 @@ public record Key(
         }
     }
 
-    /** Returns the machine time at which the key expires, or {@link Long#MAX_VALUE}. */
+    /** Returns when the key expires, by the timestamps of the control log, or {@link Long#MAX_VALUE}. */
     public long expiresMs() {
         return expiry == null ? Long.MAX_VALUE : createdMs + expiry.afterMs();
     }

@@ -8,10 +8,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The OpenID Connect provider that people sign in with. Immutable.
+ * The OpenID Connect provider with which people sign in to the console and the admin API. Its {@link Grant}s decide
+ * what the members of the provider's user groups may do. Immutable.
  *
  * @param audience an audience of bearer tokens that is accepted in addition to the client id
- * @param revoked each {@code CLAIM=VALUE}
+ * @param revoked each {@code CLAIM=VALUE}; a token with such a claim is refused
  */
 public record SignInProvider(
         String issuer,
@@ -38,6 +39,7 @@ public record SignInProvider(
             @Nullable String tenant,
             @Nullable List<String> permissions) {}
 
+    /** Returns the settings with which this provider's JWTs are verified. */
     public TokenIssuer tokens() {
         return new TokenIssuer(issuer, clientId, null, null);
     }

@@ -1,10 +1,11 @@
 package io.sluice.tenantmanager.control.limits;
 
 /**
- * The value of one limit.
+ * The value of one limit of a plan or tenant: either a rate (per second, with a burst) or a quota (a maximum count or
+ * size).
  *
  * @param value tokens per second for a rate, the quota otherwise; -1 for unlimited
- * @param burst the capacity of a rate's bucket; 0 for a quota
+ * @param burst the capacity of a rate's token bucket; 0 for a quota
  */
 public record Amount(long value, long burst) {
     /** Lifts a limit that the plan sets. */

@@ -1,11 +1,14 @@
 package io.sluice.tenantmanager.control.limits;
 
-/** The fixed limits on what the control state stores. None is configurable, so that all replicas decide alike. */
+/**
+ * The fixed limits on what the control shard stores, such as the number of tenants. They apply whatever a tenant's
+ * quotas are. None is configurable, because all replicas must accept and refuse the same commands.
+ */
 public final class Bounds {
     public static final int TENANTS = 100_000;
     public static final int PLANS = 1_000;
     public static final int KEYS_PER_TENANT = 20_000;
-    /** Applies instead of {@link #KEYS_PER_TENANT} until the cluster's format version has device keys. */
+    /** Applies instead of {@link #KEYS_PER_TENANT} until the cluster enables {@code DEVICE_KEYS}. */
     public static final int FEW_KEYS_PER_TENANT = 64;
     /**
      * Expiring keys are counted separately, so that an operator's temporary access does not use up the tenant's keys.
@@ -32,7 +35,7 @@ public final class Bounds {
     /** The maximum of revoked node certificates. A revocation is never removed. */
     public static final int REVOKED_CERTIFICATES = 10_000;
 
-    /** The audit records of operators and nodes. Those of tenants' API keys are counted separately. */
+    /** The maximum of audit records of operators and nodes. Those of tenants' API keys are counted separately. */
     public static final int AUDIT_RECORDS = 10_000;
 
     public static final int AUDIT_RECORDS_OF_TENANTS = 10_000;
@@ -44,7 +47,7 @@ public final class Bounds {
 
     public static final long MAX_BURST = 10_000_000_000L;
 
-    /** Accounts have 12 digits and do not start with 0. */
+    /** The lowest account number. These name tenants to AWS clients, have 12 digits and do not start with 0. */
     public static final long FIRST_ACCOUNT = 100_000_000_000L;
 
     public static final long LAST_ACCOUNT = 999_999_999_999L;

@@ -6,15 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A requested change of the limits of a plan or a tenant.
+ * A requested change of the limits of a plan or a tenant. A tenant's limit that is removed falls back to the value in
+ * its plan.
  *
- * @param replace whether the limits that are not named are removed, and so fall back to the plan
- * @param set new values
- * @param remove limits that fall back to the plan
- * @param rejectOverRate null to leave it
- * @param resetOverRate true if {@code rejectOverRate} falls back to the plan; else null, which is not logged
- * @param rules replace the tenant's permanent limit rules; null to leave them
- * @param compression null to leave it, also with {@code replace}, since older clients do not know the setting
+ * @param replace whether all limits that {@code set} does not name are removed
+ * @param set the new values
+ * @param remove the limits to remove
+ * @param rejectOverRate whether a publish over a rate is rejected instead of throttled; null leaves it unchanged
+ * @param resetOverRate true to remove {@code rejectOverRate}; otherwise null, which is omitted from the log entry
+ * @param rules the replacement for the tenant's permanent limit rules; null leaves them unchanged
+ * @param compression null leaves it unchanged, also with {@code replace}, since older clients never send the setting
  */
 public record LimitPatch(
         boolean replace,

@@ -6,11 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limit rule: a rate limit for one group, queue or API key, or an observed or temporary limit of the whole tenant.
+ * A limit that a tenant has in addition to those of its plan and its own settings. It is a rate limit for one group,
+ * queue or API key, or an observed or temporary limit of the whole tenant.
  *
- * @param scope see {@link io.sluice.tenantmanager.api.LimitScopes}
- * @param observe whether exceeding it is only reported; it then exists beside the enforced limit
- * @param untilMs when a temporary rule ends, or 0 for a permanent one. A temporary rule overrides the permanent one
+ * @param scope the object to which it applies; see {@link io.sluice.tenantmanager.api.LimitScopes}
+ * @param observe whether exceeding it is only reported; an enforced rule for the same limit may exist as well
+ * @param untilMs when a temporary rule ends, or 0 for a permanent one. A temporary rule overrides the permanent one,
+ *     except that a tenant's rule never overrides an operator's
  * @param byTenant true if the tenant may change it; null for an operator's rule
  * @param dormant true while the group, queue or API key of an operator's rule does not exist; otherwise null
  */
@@ -60,7 +62,7 @@ public record LimitRule(
         return isTemporary() && untilMs <= nowMs;
     }
 
-    /** Whether it takes the place of one of the tenant's own limits. */
+    /** Returns whether the rule replaces one of the limits of the whole tenant, instead of applying in addition. */
     public boolean overridesTenant() {
         return scope.equals(LimitScopes.TENANT) && !observe;
     }

@@ -45,7 +45,7 @@ public record LimitSettings(
         return Boolean.TRUE.equals(compression);
     }
 
-    /** The rules that admission applies beside {@link #toLimits}. */
+    /** Returns the effective rules that apply in addition to {@link #toLimits}. */
     public List<ScopedLimit> toScopedLimits() {
         Map<String, LimitRule> shown = new TreeMap<>();
         allRules().forEach(rule -> shown.merge(rule.slot(), rule, LimitSettings::effective));

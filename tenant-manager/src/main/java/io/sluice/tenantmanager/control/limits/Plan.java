@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A named set of limits that tenants share. */
+/** A named set of rate limits and quotas. Each tenant has one plan, whose limits it may override. */
 public record Plan(String name, LimitSettings limits) {
     /** The plan of a tenant that names none. */
     public static final String DEFAULT = "standard";
@@ -14,8 +14,8 @@ public record Plan(String name, LimitSettings limits) {
     private static final long LARGEST_OF_SQS = (1 << 20) + (64 << 10);
 
     /**
-     * Returns the plans with which every control shard starts. They are part of the machine's behaviour, so changing
-     * them needs a new format version.
+     * Returns the plans with which every control shard starts. No log entry creates them, so nodes with different
+     * values would diverge. Changing them therefore needs a new format version.
      */
     public static List<Plan> predefined() {
         return List.of(

@@ -6,7 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The remaining moves of one tenant's groups to other shards, which run one at a time. Immutable.
+ * The planned moves of one tenant's queue groups to other data shards, for example after the tenant got a dedicated
+ * shard or in a rebalance. The moves run one at a time. Immutable.
  *
  * @param targets the target shard of each group that has not arrived, by the group's name
  * @param failureCount the number of consecutive moves that were cancelled
@@ -44,7 +45,7 @@ public record PlacementTask(
         return new PlacementTask(targets, sinceMs, failureCount + 1, why, rebalance);
     }
 
-    /** Whether it waits for the operator to repeat the request. */
+    /** Returns whether the task has failed too often, and waits for the operator to request the moves again. */
     public boolean isStalled() {
         return failureCount >= MAX_FAILURES;
     }

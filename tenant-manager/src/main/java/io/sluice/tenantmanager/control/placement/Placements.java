@@ -7,12 +7,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The roles of the data shards, and the groups that have yet to move because of them. Immutable.
+ * The part of the control state that decides in which data shards queue groups belong: the {@link ShardRole} of each
+ * shard, and the groups that have yet to move. Immutable.
  *
- * <p><i>Invariants:</i> one shard at least is general; a tenant has one dedicated shard at most.
+ * <p><i>Invariants:</i> at least one shard is general; a tenant has at most one dedicated shard.
  *
- * @param shards those that are not general, by number
- * @param tasks by the name of the tenant
+ * @param shards the shards whose role is not {@code GENERAL}, by number
+ * @param tasks each tenant's planned moves, by the tenant's name
  */
 public record Placements(SortedMap<Integer, Assignment> shards, SortedMap<String, PlacementTask> tasks) {
 

@@ -5,8 +5,9 @@ import io.sluice.tenantmanager.api.Zones;
 import java.util.List;
 
 /**
- * One round of changes to the members of the logs. The control log stores the whole plan, so a replay never depends on
- * the planner. Immutable.
+ * A new assignment of the shards' replicas to nodes, like a Kafka partition reassignment. A large change takes several
+ * plans, which are called <em>rounds</em>. A plan is computed before its command is appended to the control log, and
+ * the command contains the whole result. A replay therefore does not depend on the planning algorithm. Immutable.
  *
  * @param basis the {@link #basisOf} the state for which it was planned
  * @param holders the nodes of each data shard, its preferred leader first
@@ -33,7 +34,7 @@ public record ReplicaPlan(String basis, List<List<String>> holders, List<String>
         return map.planned(holders, voters, zones, more);
     }
 
-    /** Whether it changes a holder, a leader or a voter. */
+    /** Returns whether the plan changes a shard's nodes or preferred leader, or the control shard's voters. */
     public boolean changes(ClusterMap map) {
         return !holders.equals(map.replicas()) || !voters.equals(map.controlVoters());
     }

@@ -2,11 +2,14 @@ package io.sluice.tenantmanager.control.placement;
 
 import java.util.Locale;
 
-/** The role of a data shard, which decides which new groups it gets. The names are stored in the log. */
+/**
+ * The role of a data shard, which decides which new queue groups are placed in it. The names of the constants are
+ * stored in the control log: never rename one.
+ */
 public enum ShardRole {
     /** Gets the groups of any tenant. */
     GENERAL,
-    /** Gets the groups with streams, so that long-lived and short-lived messages do not share segments. */
+    /** Gets the groups with streams, so that long-lived and short-lived messages do not share log segments. */
     KEEP,
     /** Gets the groups of one tenant. */
     DEDICATED,

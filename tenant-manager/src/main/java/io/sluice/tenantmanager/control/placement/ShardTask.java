@@ -8,16 +8,17 @@ import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change that the control shard's leader has yet to send to a data shard. It stays in the control state until the
- * shard confirms it, so a new leader continues with it.
+ * A change, such as creating a queue, that the control shard has accepted and that the data shard of the queue group
+ * has yet to confirm. The control shard's leader sends it to that shard. It stays in the replicated control state until
+ * it is confirmed, so a new leader sends it again.
  *
  * @param id orders the tasks; never reused
- * @param controlIndex the index of the command that created the task. A shard ignores a definition that is older than
- *     its own
+ * @param controlIndex the log index of the command that created the task. A data shard ignores a definition with a
+ *     lower index than the one that it has
  * @param queueId 0 if the task concerns the whole group
  * @param toShard the target of a MOVE_GROUP; 0 for other kinds
  * @param subscription only for KEEP_SUBSCRIPTION
- * @param mergesInto as in the queue's record
+ * @param mergesInto the queue into which this undeleted queue is being merged; see {@code QueueRecord}
  */
 public record ShardTask(
         long id,
@@ -38,7 +39,7 @@ public record ShardTask(
         @Nullable SoftDeleteSubscriptionCommand subscription,
         @Nullable String mergesInto) {
 
-    /** Names are in the log. */
+    /** The names of the constants are stored: never rename one. */
     public enum Kind {
         DEFINE_GROUP,
         DEFINE_QUEUE,
@@ -50,7 +51,7 @@ public record ShardTask(
         LEAVE_GROUP,
         /** Releases the data that has arrived in the new shard, after the move was cancelled. */
         FORGET_IMPORT,
-        /** Removes a group of a cancelled import, adopted or not. */
+        /** Removes a group of a cancelled tenant import, whether or not all of its data has arrived. */
         DROP_IMPORT,
         /** Takes a soft-deleted queue or group out of service for its grace period. */
         KEEP_DELETED,

@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a queue's options when its queue type changes, and checks whether that change is allowed. The option
- * {@code form} names the queue type.
+ * Adapts a queue's options when its queue type changes, and checks whether that change is allowed. The queue type,
+ * which names and options call its <em>form</em>, is work queue, topic, stream or state queue (the last value of each
+ * message key).
  */
 public final class FormRules {
 
@@ -36,7 +37,8 @@ public final class FormRules {
         GroupForm to = before.with(request).get(QueueOption.FORM);
         QueueOptions after = forCompaction(from == to ? before : adapted(withoutDefaultLimit(before), to), request)
                 .with(request);
-        // Consumers of a work queue name no subscription. Without a default, each would get every message.
+        // The consumers of a former work queue name no subscription. Without a default subscription that they share,
+        // each would get its own copy of every message.
         boolean needsDefault = from == GroupForm.WORK
                 && to != from
                 && after.get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
@@ -92,7 +94,7 @@ public final class FormRules {
     }
 
     /**
-     * Refuses a change of the queue type that is not possible.
+     * Returns a refusal if the queue's type cannot change in this way, and otherwise null.
      *
      * @param before the queue before the change; null for a new one
      * @param version the cluster's format version

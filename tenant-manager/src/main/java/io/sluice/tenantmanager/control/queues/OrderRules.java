@@ -7,9 +7,9 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the option {@code orderBy}, which orders a queue by a header. A stored message has one ordering hash,
- * computed when it was published. So the option cannot change, and a dead-letter queue that orders must use the same
- * field as its sources.
+ * Validates the option {@code orderBy}, which makes a queue deliver in order the messages with the same value of a
+ * header. That value is hashed once, when the message is published, and the hash is stored with the message. So the
+ * option cannot change later, and a dead-letter queue that keeps order must use the same header as its source queues.
  */
 final class OrderRules {
     private OrderRules() {}

@@ -12,7 +12,10 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the number of a queue's partitions, and changes of that number. */
+/**
+ * Validates the number of a queue's partitions, and changes of that number: it never decreases, and that of a state
+ * queue never changes. Each method returns a refusal or null.
+ */
 public final class PartitionRules {
     private PartitionRules() {}
 

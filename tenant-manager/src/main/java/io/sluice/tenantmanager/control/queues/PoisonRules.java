@@ -11,7 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a group needs a definition of its default dead-letter queue, which is otherwise a temporary queue.
+ * Decides when a queue group needs a stored definition of its default dead-letter queue. That queue takes the poison
+ * messages of queues that name no dead-letter queue. Usually it has no definition, and the data shard creates it as a
+ * temporary queue.
  *
  * <p>A dead letter stays in its partition, and a temporary queue has no partitions. So if a queue with partitions uses
  * the default dead-letter queue, the group defines that queue with at least as many partitions.

@@ -25,7 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the default options of a new queue, and validates a queue's options and labels. */
+/**
+ * Provides the default options of a new queue, and validates a queue's options and labels when a control command
+ * creates or changes it. Each check returns a refusal or null. Its parameter {@code field} is the queue's path in the
+ * request, with which the refusal names the offending field.
+ */
 public final class QueueRules {
     /** The default TTL of a topic, so that an unread topic does not fill the disk. */
     private static final long TOPIC_TTL_MS = 7 * 86_400_000L;

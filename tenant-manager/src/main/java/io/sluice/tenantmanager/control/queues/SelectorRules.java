@@ -10,9 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the selectors of a queue's declared subscriptions. */
+/**
+ * Validates the selectors of the subscriptions that a queue's definition declares. A selector is a condition on message
+ * headers, as in JMS.
+ */
 final class SelectorRules {
-    /** The value of an option has a length of 16 bits in a shard's log. */
+    /** A data shard's log stores an option's length in 16 bits, so all selectors together must stay below 64 KiB. */
     private static final int MAX_BYTES = 60_000;
 
     private SelectorRules() {}

@@ -35,8 +35,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the changes of one control command while the rules decide it. The control state is changed only by
- * {@link #commit}, after the whole command was accepted. A preview or a refusal discards the change set.
+ * Collects the effects of one control command while the rule classes of this package validate it. The rules only read
+ * the {@link ControlState}; {@link #commit} changes it, after the whole command was accepted. A preview or a refusal
+ * discards the change set.
+ *
+ * <p>The effects are new values for parts of the state, descriptions for the audit log, and <em>tasks</em>. A
+ * {@link ShardTask} is a change, such as creating a queue, that is later sent to the data shard that stores the group.
  */
 public final class ChangeSet {
     private final ControlState state;
@@ -50,11 +54,13 @@ public final class ChangeSet {
     /** Whether the tenant's quotas are ignored, so that only the fixed limits of every tenant apply. */
     boolean beyondQuotas;
 
-    /** The offers that a preview treats as removed, as {@code GROUP/QUEUE/READER}, and such links by their names. */
+    /** The stream offers, as {@code GROUP/QUEUE/READER}, and the links, by name, that a preview treats as removed. */
     public Set<String> unshared = Set.of();
 
+    /** The tenant that the command creates or concerns, as it is afterwards. */
     public @Nullable TenantRecord tenant;
 
+    /** The tenant that the command deletes. */
     public @Nullable TenantRecord removed;
 
     public @Nullable Plan plan;
@@ -141,7 +147,10 @@ public final class ChangeSet {
                 && state.has(FormatFeature.GUARDED_CHANGES);
     }
 
-    /** Returns {@link QueueRecord#mergesInto} for an ordinary queue that gets this name now. */
+    /**
+     * Returns the {@link QueueRecord#mergesInto} of an ordinary queue that gets this name now: empty if the name looks
+     * like that of a merge source, and otherwise null.
+     */
     @Nullable
     String ordinaryMark(String name) {
         return QueueSurvey.isMergeName(name) && state.has(FormatFeature.QUEUE_ROLES) ? "" : null;
@@ -199,6 +208,7 @@ public final class ChangeSet {
         task(ShardTask.Kind.DELETE_GROUP, owner, group, /* queue= */ null, /* deadLetterQueueId= */ 0);
     }
 
+    /** Adds the task that soft-deletes a queue in its shard, or the whole group if {@code queue} is null. */
     void keepDeleted(TenantRecord owner, GroupRecord group, @Nullable QueueRecord queue) {
         task(ShardTask.Kind.KEEP_DELETED, owner, group, queue, /* deadLetterQueueId= */ 0);
     }
@@ -300,6 +310,7 @@ public final class ChangeSet {
         ShareUpkeep.follow(this);
     }
 
+    /** Returns the command's result, with the tasks that the shards must confirm before the change is effective. */
     public ControlResult.Done done() {
         List<Long> waitFor = new ArrayList<>();
         for (ShardTask task : state.tasks().values()) {

@@ -10,7 +10,10 @@ import io.sluice.tenantmanager.control.command.NodeCommand;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the command that registers a starting node, and refuses commands that need a newer format version. */
+/**
+ * Validates and applies the command by which a starting node registers in the control shard. It also refuses any
+ * command that needs a newer format version than all nodes allow. Each method returns a refusal or null.
+ */
 public final class ClusterRules {
     private ClusterRules() {}
 
@@ -34,7 +37,7 @@ public final class ClusterRules {
                         + FormatVersion.REMEDY);
     }
 
-    /** Registers a node. The first such command forms the cluster with its sender's nodes and shards. */
+    /** Registers a node. The first such command forms the cluster, with the nodes and the shard count that it names. */
     public static @Nullable Refused enter(ChangeSet pending, NodeCommand.EnterNode enter) {
         ClusterMap before = pending.state().cluster();
         ClusterMap after = before;
@@ -59,7 +62,7 @@ public final class ClusterRules {
             pending.changes.add(Change.create("secret of the cluster"));
         }
         Refused unreadable = EncryptionRules.check(pending.encryption, enter);
-        Refused refused = unreadable != null ? unreadable : SecretRules.check(after, enter);
+        Refused refused = unreadable != null ? unreadable : ClusterSecretRules.check(after, enter);
         if (refused != null) {
             return refused;
         }

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Applies the data shards' confirmations of tasks. Defined groups and queues become visible to clients, and moved
- * groups get their new shard.
+ * Updates the control state after data shards have confirmed {@link ShardTask}s, which are the changes that the control
+ * shard's leader sends to them. New groups and queues are marked as ready, which makes them visible to clients, and
+ * moved groups get their new shard.
  */
 public final class Confirmations {
     private Confirmations() {}
@@ -60,7 +61,7 @@ public final class Confirmations {
             touched.add(move.tenant());
             newTasks.add(MoveRules.moved(state, move, newTasks.size()));
         }
-        // Last, so that a reader who finds no open task also finds its results in the state.
+        // The tasks are removed last, so that a thread that no longer finds a task does find its results.
         taskIds.forEach(state::removeTask);
         return new Outcome(List.copyOf(touched), List.copyOf(newTasks));
     }

@@ -13,7 +13,11 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Adapts links to a recovery, in which their sources may have lost messages. <em>Confined to:</em> one thread. */
+/**
+ * Lists and corrects links during an offline restore or recovery. A {@link Link} copies one tenant's stream into a
+ * queue of another tenant. The stream may have lost its last messages, so that the link's stored offsets lie beyond its
+ * end. <em>Confined to:</em> one thread.
+ */
 public final class DefinedLinks {
     private final ControlState state;
     /** The queue ids of each stream's partitions, by the id of partition 0. */
@@ -41,7 +45,11 @@ public final class DefinedLinks {
         return links;
     }
 
-    /** Lowers the offsets at which links start to the ends of their sources. @param ends by queue id */
+    /**
+     * Lowers each link's start offsets to the ends of its source stream, so that it does not skip new messages.
+     *
+     * @param ends the end offset of each partition, by queue id
+     */
     public void lowerStarts(Map<Long, Long> ends) {
         new TreeMap<>(state.shares().all())
                 .forEach((tenantId, shares) -> state.shares()

@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Lists the streams of all tenants, with those that can be undeleted. Changes nothing. */
+/**
+ * Lists the streams of all tenants with the queue ids of their partitions, for an offline restore or recovery. It
+ * includes soft-deleted streams, and changes nothing.
+ */
 public final class DefinedStreams {
     private DefinedStreams() {}
 

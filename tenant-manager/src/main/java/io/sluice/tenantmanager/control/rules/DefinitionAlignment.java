@@ -24,11 +24,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Makes the control state and the data shards agree after a recovery, in which either may have lost the end of its log.
- * It replaces the open tasks by tasks that define what the shards lack, and that delete what the control state lacks.
+ * Makes the queue definitions in the control state and in the data shards agree after an offline recovery, in which
+ * each of their logs may have lost its last entries. It replaces all open {@link ShardTask}s by new ones. These create
+ * the groups and queues that only the control state has, and delete those that only a shard has.
  *
- * <p>It runs after {@code MembershipReset}, which raises the log index above all that the shards have seen.
- * <em>Confined to:</em> one thread.
+ * <p>It runs after {@code MembershipReset}, which raises the control log's index above any that the shards have seen,
+ * so that they do not ignore the new tasks as outdated. <em>Confined to:</em> one thread.
  */
 public final class DefinitionAlignment {
     private final ControlState state;
@@ -80,8 +81,8 @@ public final class DefinitionAlignment {
     }
 
     /**
-     * Aligns soft-deleted subscriptions. One that is soft-deleted only in a shard is undeleted, because its undelete
-     * may have been in flight.
+     * Aligns soft-deleted subscriptions. One that is soft-deleted in a shard but not in the control state is undeleted,
+     * because the control shard may have accepted an undelete that had not yet reached that shard.
      */
     private void alignSubscriptions(TenantRecord tenant) {
         DeletedItems items = state.offboarding().items();
@@ -126,8 +127,8 @@ public final class DefinitionAlignment {
     }
 
     /**
-     * Repeats a soft deletion in the shards, or drops the item if they lack a part. A queue is aligned before its
-     * group, which was deleted later.
+     * Sends a soft deletion to the shards again, or drops the item's record if they lack one of its partitions. A
+     * soft-deleted queue is aligned before its soft-deleted group, because it was deleted first.
      */
     private void align(TenantRecord tenant, DeletedItem item) {
         List<GroupRecord> parts = new ArrayList<>();
@@ -157,8 +158,8 @@ public final class DefinitionAlignment {
     }
 
     /**
-     * Recreates a group that no shard has. A group on disk gets a new id, because the shard may have deleted or moved
-     * the old one.
+     * Recreates a group that no shard has. A group on disk gets a new id, because its shard may have deleted or moved
+     * the group, and would then not accept the old id again.
      */
     private GroupRecord recreate(TenantRecord tenant, GroupRecord group) {
         if (ShardNumbers.isMemoryShard(group.shard())) {

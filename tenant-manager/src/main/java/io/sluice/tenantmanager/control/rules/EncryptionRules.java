@@ -15,13 +15,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands for encryption at rest, and refuses a starting node whose secret cannot decrypt all storage
- * keys.
+ * Validates and applies the control commands for encryption at rest. Each tenant's messages are encrypted with its
+ * <em>storage key</em>, which is stored <em>wrapped</em> (encrypted) with the cluster's secret. The class also refuses
+ * a starting node whose copy of that secret cannot unwrap all storage keys.
  */
 public final class EncryptionRules {
     private EncryptionRules() {}
 
-    /** Ids of the tenants that may have messages in a shard. */
+    /** Returns the ids of the tenants that need a storage key: the live, soft-deleted and importing ones. */
     public static Set<Long> keyHolders(ControlState state) {
         Set<Long> ids = new LinkedHashSet<>(state.offboarding().kept().keySet());
         state.tenants().values().forEach(tenant -> ids.add(tenant.id()));

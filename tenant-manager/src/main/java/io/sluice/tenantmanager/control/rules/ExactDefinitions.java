@@ -20,8 +20,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between stored definitions and the declarations of {@code export} and {@code apply}. In a declaration, an
- * omitted option has its default; in a command, it keeps its value. It changes no state.
+ * Translates between stored queue definitions and the <em>declarations</em> in the files that the CLI's {@code export}
+ * writes and {@code apply} reads. An option that a declaration omits has its default, but an option that a control
+ * command omits keeps its current value. To apply a declaration, the command must therefore name the options to reset.
+ * The class changes no state.
  */
 public final class ExactDefinitions {
     private ExactDefinitions() {}
@@ -40,8 +42,9 @@ public final class ExactDefinitions {
     }
 
     /**
-     * Returns the request that makes a group equal to its declaration, by resetting omitted options. It deletes no
-     * queue.
+     * Returns the request that makes a group equal to its declaration, by resetting omitted options and labels. It
+     * deletes no queue. It does not reset {@code paused}, the partition count, the default subscription,
+     * {@code absentSessions}, or the settings that a protocol client relies on ({@link ClientDeclaration}).
      *
      * @param before null for a new group
      */
@@ -78,8 +81,8 @@ public final class ExactDefinitions {
                 before.labels(),
                 declared.options(),
                 declared.labels().keySet());
-        // Only the options that an export names are kept, because an older format refuses even the default of a newer
-        // option.
+        // Name only the options that differ from their defaults, as an export does. An older format version refuses a
+        // command that names a newer option, even with its default value.
         Map<String, Object> options = new TreeMap<>(options(group, before));
         options.keySet().retainAll(kept.options());
         options.putAll(declared.options());

@@ -32,8 +32,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands that create, change, purge and delete queue groups and queues. Each method records its changes
- * in the {@link ChangeSet}, and returns a refusal or null.
+ * Validates and applies the control commands that create, change, purge and delete queue groups and queues. A queue
+ * group is a named set of one tenant's queues that are stored in the same data shard. Each method records its changes
+ * in the {@link ChangeSet} and returns null, or returns a refusal.
  */
 public final class GroupRules {
     private GroupRules() {}
@@ -147,7 +148,7 @@ public final class GroupRules {
         return new GroupRecord(group.id(), group.name(), form, group.shard(), group.ready(), group.queues());
     }
 
-    /** Makes a new MQTT topic limit the messages that wait for absent sessions, unless its options set that. */
+    /** Makes a new MQTT topic limit the messages that wait for disconnected clients, unless its options set that. */
     private static QueueOptions limitAbsentSessions(ChangeSet pending, QueueOptions options) {
         boolean open = options.get(QueueOption.KEY_SYNTAX) == KeySyntax.MQTT
                 && options.get(QueueOption.ABSENT_SESSIONS).isEmpty();
@@ -357,7 +358,7 @@ public final class GroupRules {
         if (tenant == null) {
             return TenantRules.noTenant(tenantName);
         }
-        // In older formats, NAME~0 is an address only if the group has siblings.
+        // Until the cluster enables SOLE_PARTITION_ADDRESS, NAME~0 is valid only if the group has more partitions.
         boolean takesZero = pending.state().has(FormatFeature.SOLE_PARTITION_ADDRESS)
                 || tenant.groups().containsKey(Partitions.group(Partitions.home(groupName), 1));
         GroupRecord group =

@@ -17,7 +17,11 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the commands that change {@link Identities}: operators, identity providers, and tenants' login rules. */
+/**
+ * Validates and applies the control commands that change {@link Identities}: operators' tokens, identity providers, and
+ * tenants' rules for logins by JWT or certificate. {@link #decide} records the changes in the {@link ChangeSet} and
+ * returns null, or returns a refusal.
+ */
 public final class IdentityRules {
     private static final int MAX_OPERATORS = 256;
     private static final int MAX_REVOKED = 1_000;
@@ -93,8 +97,8 @@ public final class IdentityRules {
     }
 
     /**
-     * Returns whether the command repeats the operator's current token. Rotating to it again would end the old token,
-     * which is still in use.
+     * Returns whether the command is a retry, which carries the operator's current token. Applying a rotation twice
+     * would end the previous token, which may still be in use.
      */
     private static boolean isRepeated(ChangeSet pending, String name, String hash) {
         return pending.state().has(FormatFeature.REPEATED_OPERATOR_TOKENS) && pending.identities.hasToken(name, hash);

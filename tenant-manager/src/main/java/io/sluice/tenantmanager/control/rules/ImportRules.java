@@ -22,8 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands that begin, finish and cancel a tenant's import. Quotas do not apply, so the tenant arrives
- * unchanged.
+ * Validates and applies the control commands that import an exported tenant into a running cluster. The first command
+ * <em>stages</em> the tenant: it gets ids and shards, but clients cannot see it. Its messages are then copied into the
+ * data shards, and a last command makes it visible or cancels the import. The tenant's quotas are not checked, so that
+ * it arrives unchanged.
  */
 public final class ImportRules {
     private static final int MAX_STAGED = 16;
@@ -143,8 +145,8 @@ public final class ImportRules {
     }
 
     /**
-     * Makes the tenant visible and defines its groups. That gives adopted groups the tenant's new name, and creates the
-     * in-memory groups.
+     * Makes the tenant visible, and sends its definitions to the shards. That gives the groups that were copied from
+     * the archive the tenant's new name, and creates the in-memory groups.
      */
     private static void define(ChangeSet pending, TenantRecord tenant) {
         pending.tenant = tenant;

@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the undelete of a soft-deleted queue or group. The item keeps its former ids, so its new definition applies
- * to the data that its shard has retained.
+ * Validates and applies the undelete of an <em>item</em>: a queue or group that was soft-deleted, so that its data
+ * shard still retains its messages. The item gets its former ids back, which connects its new definition to those
+ * messages.
  */
 final class ItemUndeleteRules {
     private ItemUndeleteRules() {}

@@ -22,8 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands that revoke API keys with a grace period, undelete them, and erase them. A <em>kept</em> key is
- * one that is soft-deleted.
+ * Validates and applies the control commands that soft-delete, undelete and erase API keys. A soft-deleted key, which
+ * names call <em>kept</em>, is revoked at once, but can be undeleted with its secrets until its grace period ends. To
+ * <em>erase</em> it is to remove it permanently. {@link #decide} records the changes in the {@link ChangeSet} and
+ * returns null, or returns a refusal.
  */
 public final class KeptKeyRules {
     private KeptKeyRules() {}
@@ -115,9 +117,9 @@ public final class KeptKeyRules {
     }
 
     /**
-     * Erases the soft-deleted keys that share one of these secrets, which have just ended permanently. An undelete
-     * would make the secrets valid again. This needs no permission for those keys, because their secret was also
-     * supplied for another key.
+     * Erases the soft-deleted keys that have one of these secrets, which were just invalidated permanently on another
+     * key. Otherwise an undelete would make the secrets valid again. Two keys can have the same secret only if a user
+     * supplied it for both, so no permission for the erased keys is required.
      *
      * @param erased the keys that the command erases anyway
      */

@@ -21,7 +21,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the commands that add, rotate, expire and permanently revoke a tenant's API keys. */
+/**
+ * Validates and applies the control commands that add, rotate, expire and permanently revoke a tenant's API keys
+ * ({@link Key}). Each public method records its changes in the {@link ChangeSet} and returns null, or returns a
+ * refusal. Revocations that can be undone are in {@link KeptKeyRules}.
+ */
 public final class KeyRules {
     private KeyRules() {}
 
@@ -128,8 +132,8 @@ public final class KeyRules {
     }
 
     /**
-     * Creates an API key. Its seed must be secret, so it defaults to the hash of the generated secret, which only nodes
-     * have.
+     * Creates an API key. Its {@link Key#seed} must be unknown to clients, and this code cannot use randomness. The
+     * seed therefore defaults to the hash of the generated secret.
      */
     private static Key newKey(ChangeSet pending, KeySpec spec, boolean device) {
         Key.Secret secret =
@@ -197,8 +201,8 @@ public final class KeyRules {
     }
 
     /**
-     * Returns whether the rotation is a repeat: the key has the supplied secret, and no old one that outlasts
-     * {@code endsMs}.
+     * Returns whether the command retries a rotation that was already applied: the key has the supplied secret, and no
+     * old one that outlasts {@code endsMs}.
      */
     private static boolean isDone(Key key, ControlCommand.RotateKey rotate, long endsMs) {
         Key.Secret old = key.old();
@@ -291,6 +295,7 @@ public final class KeyRules {
         return null;
     }
 
+    /** Stores a signing key's secret again, encrypted with another key of the cluster's secret. */
     public static @Nullable Refused seal(ChangeSet pending, ControlCommand.SealSecret seal) {
         TenantRecord tenant = pending.state().tenant(seal.tenant());
         Key key = tenant == null ? null : tenant.keys().get(seal.key());

@@ -22,11 +22,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands that change a tenant's {@link LimitRule}s, and updates the rules when their groups, queues or
- * API keys are deleted or return.
+ * Validates and applies the control commands that change a tenant's {@link LimitRule}s, such as a rate limit for one
+ * queue or API key. It also updates the rules when their group, queue or key is deleted: a tenant's own rule is
+ * removed, and an operator's rule is <em>dormant</em> until an object of that name exists again.
  */
 public final class LimitRuleChanges {
-    /** The number of rules is limited, because each busy rule calls Hazelcast, which all tenants share. */
+    /** The number of rules is limited, because each rule's token bucket is in Hazelcast, which all tenants share. */
     private static final int MAX_PER_TENANT = 100;
 
     private static final int MAX_WITH_DORMANT = 1_000;
@@ -56,8 +57,8 @@ public final class LimitRuleChanges {
     }
 
     /**
-     * Runs after each accepted command. It sets the rules that the command declares, and removes or suspends the rules
-     * of deleted objects.
+     * Updates the rules after another kind of command on the tenant was accepted. It sets the rules that the command
+     * declares, and removes the rules of deleted objects or makes them dormant.
      */
     public static @Nullable Refused follow(ChangeSet pending, ControlCommand command) {
         TenantRecord tenant = pending.tenant;
@@ -67,7 +68,7 @@ public final class LimitRuleChanges {
         List<LimitRule> declared =
                 command instanceof ControlCommand.PutTenant put ? put.limits().rules() : null;
         if (declared != null) {
-            // A file may be applied again after one of its rules has ended.
+            // Ended rules are skipped instead of refused, because the same tenant file may be applied again later.
             return change(
                     pending,
                     tenant,
@@ -98,8 +99,8 @@ public final class LimitRuleChanges {
     }
 
     /**
-     * Returns whether a rule outlasts its object. An operator's rule does, or a tenant could shed it by recreating its
-     * queue.
+     * Returns whether a rule stays after its group, queue or API key is deleted. An operator's rule does, because a
+     * tenant could otherwise escape it by deleting and recreating the queue.
      */
     private static boolean mayBeDormant(ChangeSet pending, LimitRule rule) {
         return rule.isOfOperator() && pending.state().has(FormatFeature.DORMANT_LIMIT_RULES);
@@ -163,7 +164,8 @@ public final class LimitRuleChanges {
             return "only a tenant has this limit; use one of "
                     + BELOW_TENANT.stream().map(LimitName::label).toList();
         }
-        // Any other name that does not exist is probably misspelt.
+        // A rule may name a missing object only if it is marked as dormant, or another rule names that object.
+        // Otherwise the name is probably misspelt.
         boolean meant = rule.isDormant()
                 || tenant.limits().allRules().stream().map(LimitRule::scope).anyMatch(rule.scope()::equals);
         return exists(tenant, rule.scope()) || meant && mayBeDormant(pending, rule)

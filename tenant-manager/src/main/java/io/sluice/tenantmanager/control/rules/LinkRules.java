@@ -23,7 +23,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides how a link is created, tied to an offer, and removed. {@link ShareRules} passes it these commands. */
+/**
+ * Validates and applies the control commands that create and remove links, which {@link ShareRules} passes on. A
+ * {@link Link} copies a stream of one tenant (the <em>owner</em>) into a queue of another (the <em>reader</em>). It
+ * copies only after it has accepted the owner's {@link Offer}, and may be created earlier to wait for one.
+ */
 public final class LinkRules {
     private static final String INTO = "into";
 
@@ -41,7 +45,7 @@ public final class LinkRules {
         }
     }
 
-    /** Returns the offers of one tenant to another whose streams are not deleted. */
+    /** Returns the owner's offers to this reader, except those whose stream is deleted. */
     public static Stream<OpenOffer> open(ControlState state, @Nullable TenantRecord owner, long readerId) {
         return owner == null
                 ? Stream.empty()
@@ -100,7 +104,10 @@ public final class LinkRules {
                 + "`, after revoking any offer to an earlier tenant of that name");
     }
 
-    /** Refuses to replace a link that has a target, unless its stream is deleted and a new one is offered. */
+    /**
+     * Refuses to replace a link whose target queue still exists, if the request names another target, or if the link
+     * still copies an earlier stream of the same name.
+     */
     private static @Nullable Refused refuseReplacement(
             ControlState state, TenantRecord reader, Link before, SharedQueue target, @Nullable OpenOffer open) {
         String remove = "first run `sluice share remove " + reader.name() + " " + before.name() + "`";
@@ -123,13 +130,16 @@ public final class LinkRules {
                 : null;
     }
 
-    /** Whether the link may use the offer. Its cursors are worthless for another stream of the same name. */
+    /**
+     * Returns whether the link may use the offer. A link that has started is tied to its stream, because its stored
+     * offsets would be wrong for another stream of the same name.
+     */
     public static boolean fits(Link link, OpenOffer open) {
         Link.Source source = link.source();
         return source == null || source.streamId() == open.offer.stream().id();
     }
 
-    /** Returns null if the tenant has too many links. */
+    /** Creates a link that has no offer yet. Returns null if the tenant has too many links. */
     private static @Nullable Link create(
             ChangeSet pending,
             TenantRecord reader,
@@ -205,7 +215,7 @@ public final class LinkRules {
      */
     static void startWaiting(ChangeSet pending, TenantRecord owner, Offer offer, ShareCommand.@Nullable Extent extent) {
         ControlState state = pending.state();
-        // A soft-deleted reader may return, and its link then continues.
+        // The reader may be soft-deleted. Its link then continues after an undelete.
         TenantRecord reader = ShareUpkeep.record(state, offer.readerId());
         if (reader == null || state.shares().linkOf(offer).isPresent()) {
             return;
@@ -213,7 +223,7 @@ public final class LinkRules {
         OpenOffer open = new OpenOffer(
                 owner, offer, Objects.requireNonNull(offer.stream().firstIn(owner)));
         state.shares().of(reader.id()).links().stream()
-                // The mapping of partitions of a new link depends on its target.
+                // A link that has never started needs its target queue, which decides how partitions are mapped.
                 .filter(link -> link.source() == null
                         ? link.name().equals(open.name()) && link.target().firstIn(reader) != null
                         : fits(link, open))
@@ -222,7 +232,10 @@ public final class LinkRules {
                 .ifPresent(link -> start(pending, reader, link, open, extent));
     }
 
-    /** Ties the link to the offer. Returns false, and changes nothing, if the offsets are not those of its stream. */
+    /**
+     * Ties the link to the offer, and sets its start offsets from {@code extent}. Returns false, and changes nothing,
+     * if that extent is missing or was measured on another stream.
+     */
     private static boolean start(
             ChangeSet pending, TenantRecord reader, Link link, OpenOffer open, ShareCommand.@Nullable Extent extent) {
         Offer offer = open.offer;

@@ -13,10 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the start, the end and the cancellation of a group's move to another shard.
+ * Validates and applies the start, the end and the cancellation of a queue group's move to another data shard.
  *
- * <p>A task makes the old shard copy the group. Once both shards confirm its arrival, clients are routed to the new
- * shard, and the old one releases its data. A group has one move at a time.
+ * <p>The start adds a {@link ShardTask} that makes the old shard copy the group to the new one. Once that task is
+ * confirmed, clients are routed to the new shard, and a second task makes the old shard release the group's data. A
+ * group has one move at a time.
  */
 public final class MoveRules {
     private MoveRules() {}

@@ -16,10 +16,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands that add and remove nodes, add shards, and place replicas. It only assigns the holders in the
- * cluster map. Each log's leader then changes its members, and reports that with {@code SettleLog}.
+ * Validates and applies the control commands that add and remove nodes, add shards, place replicas, and revoke node
+ * certificates. A change of replicas only updates the {@link ClusterMap}'s <em>holders</em>, the nodes that should
+ * replicate each shard. Each log's leader then changes its Raft members, and reports that with {@code SettleLog}.
  *
- * <p>Stored logs contain commands without a {@link ReplicaPlan}, so the choice of holders for them must never change.
+ * <p>Newer commands carry their holders in a {@link ReplicaPlan}. For older ones this class computes the holders, and
+ * stored logs still contain such commands. That computation must never change, or a replay would give another map.
  */
 public final class NodeRules {
     private static final int MIN_NODES = 3;
@@ -79,7 +81,7 @@ public final class NodeRules {
         if (busy != null) {
             return busy;
         }
-        Refused named = RoleRules.refuseRemoval(pending.state(), remove.node());
+        Refused named = ShardRoleRules.refuseRemoval(pending.state(), remove.node());
         if (named != null) {
             return named;
         }
@@ -114,7 +116,8 @@ public final class NodeRules {
         if (busy != null) {
             return busy;
         }
-        // A data directory that is newer than the shard could not prove that it has lost none of the shard's entries.
+        // Every node must have started before the shard is added. A node with a data directory that is newer than a
+        // shard cannot tell whether it never had the shard's entries, or has lost them.
         if (!before.isFormed() || before.members().stream().anyMatch(member -> member.version() == 0)) {
             return Refused.conflict("", "a node of the cluster has never served: start it first");
         }
@@ -207,7 +210,7 @@ public final class NodeRules {
         }
     }
 
-    /** Moves one replica to the new node. It prefers a shard of which the old node is not the preferred leader. */
+    /** Moves one replica to the new node. It prefers a shard whose preferred leader is not the old node. */
     private static boolean take(List<List<String>> placed, String from, String added) {
         for (boolean first : new boolean[] {false, true}) {
             for (List<String> holders : placed) {

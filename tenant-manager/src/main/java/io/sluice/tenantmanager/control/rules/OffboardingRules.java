@@ -16,7 +16,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the commands that protect, soft-delete, undelete and purge tenants. */
+/**
+ * Validates and applies the control commands that protect, soft-delete, undelete and purge tenants. A
+ * <em>protected</em> tenant cannot be deleted. A <em>soft-deleted</em> tenant loses its name and its logins, but its
+ * data on disk stays for a grace period, during which it can be undeleted. A <em>purge</em> erases that data, and
+ * leaves a {@link PurgeReceipt}.
+ */
 public final class OffboardingRules {
     private OffboardingRules() {}
 

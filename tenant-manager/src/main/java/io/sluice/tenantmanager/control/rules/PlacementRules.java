@@ -19,14 +19,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the shard of a new group, and the target shards of a tenant's groups, from the roles of the shards. */
+/**
+ * Chooses the data shard of a new queue group, and plans the moves of a tenant's existing groups. The choice follows
+ * each shard's {@link ShardRole}: a <em>dedicated</em> shard takes the groups of one tenant, a <em>keep</em> shard
+ * those with streams, and a <em>general</em> shard all others. A <em>sibling</em> is a group that contains one further
+ * partition of the queues of its <em>home</em> group.
+ */
 final class PlacementRules {
 
     private PlacementRules() {}
 
     /**
-     * Returns the shard for a new group. A tenant's groups share a shard, so that a noisy tenant affects only one.
-     * Siblings are spread.
+     * Returns the shard for a new group. A tenant's home groups share one shard of each role, so that a noisy tenant
+     * affects few shards. Siblings are spread over the shards, unless the tenant has a dedicated one.
      */
     static int shardOfNew(ChangeSet pending, TenantRecord tenant, GroupSpec spec, int shardCount) {
         int dedicated = pending.placements.dedicatedTo(tenant.name());
@@ -37,7 +42,7 @@ final class PlacementRules {
                 || spec.queues().stream()
                         .anyMatch(queue ->
                                 GroupForm.STREAM.label().equals(queue.options().get(QueueOption.FORM.label())));
-        // The count in the command may be older than the roles.
+        // The command's shard count may predate a shard that has a role now, so it is used only without roles.
         int count = pending.placements.shards().isEmpty()
                 ? Math.max(1, shardCount)
                 : pending.state().cluster().usableShards();
@@ -140,8 +145,8 @@ final class PlacementRules {
                 return shard;
             }
         }
-        // Only general shards advance the round robin. Otherwise tenants with both kinds of groups would skip every
-        // other shard.
+        // Only general shards advance the round-robin counter. Otherwise a tenant with both a general and a keep shard
+        // would advance it twice, and every other shard would be skipped.
         return shards.get(
                 role == ShardRole.GENERAL
                         ? pending.nextShard(shards.size())

@@ -15,18 +15,20 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Advances each {@link PlacementTask} after every entry of the control log, by starting the tenant's next move. The
- * progress is replicated state, so a new leader has nothing to recover.
+ * Starts the planned moves of queue groups between data shards, one at a time for each tenant. A tenant's remaining
+ * moves are in its {@link PlacementTask}, and the control state machine calls {@link #advance} after every log entry.
+ * The progress is thus replicated state, so a new leader has nothing to recover.
  */
 public final class PlacementSteps {
 
-    /** A rebalance starts no move while so many tenants move, since copies compete with clients for the disks. */
+    /** A rebalance starts no move while this many tenants have one, since copies compete with clients for disks. */
     private static final int MAX_MOVING_TENANTS = 2;
 
     private PlacementSteps() {}
 
     /**
-     * Removes the targets of groups that have arrived or were deleted, and starts a move for each tenant that has none.
+     * Removes the planned moves of groups that have arrived or were deleted. Then starts the next move of each tenant
+     * that has none running, unless its task is stalled or must wait.
      */
     public static void advance(ControlState state) {
         if (state.placements().tasks().isEmpty()) {

@@ -13,7 +13,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the command that starts a rebalance. {@link PlacementSteps} then moves its groups. */
+/**
+ * Validates and applies the control command that starts a rebalance, which evens out the load by moving queue groups
+ * between shards and replicas between nodes. The command carries the planned moves, and is refused if they no longer
+ * fit the state. {@link PlacementSteps} then starts the moves of the groups.
+ */
 public final class RebalanceRules {
     private RebalanceRules() {}
 

@@ -18,10 +18,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands that make and revoke offers. It passes the commands for links to {@link LinkRules}.
+ * Validates and applies the control commands that create, change and revoke offers. An {@link Offer} is the permission
+ * of a stream's tenant (the <em>owner</em>) for another tenant (the <em>reader</em>) to copy that stream. The reader
+ * accepts it by creating a <em>link</em>; those commands are passed to {@link LinkRules}.
  *
- * <p><em>Invariants:</em> no result tells a tenant whether another tenant exists, unless that tenant has made it an
- * offer or has accepted one.
+ * <p><em>Invariants:</em> no result reveals to a tenant whether another tenant exists, unless that other tenant has
+ * made it an offer or has accepted one.
  */
 public final class ShareRules {
     private ShareRules() {}
@@ -112,8 +114,8 @@ public final class ShareRules {
     }
 
     /**
-     * Refuses a second offer to a reader that was undeleted under another name. That reader keeps its link, which the
-     * offer would not change.
+     * Refuses a second offer of a stream to a reader that accepted the first under another name, and was then renamed
+     * by an undelete. Its link would go on using the first offer, so the new terms would have no effect.
      */
     private static @Nullable Refused refuseSecondOffer(
             Shares all, TenantShares own, SharedQueue stream, long readerId) {

@@ -21,8 +21,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps offers and links consistent with their tenants and queues. It refuses changes that would break them, and
- * updates them after renames and erasures.
+ * Keeps stream sharing consistent when tenants and queues change. An {@link Offer} permits another tenant to copy a
+ * stream, and that tenant's {@link Link} does the copying into a target queue. This class refuses a command that would
+ * make a queue unsuitable for its offer or link, and updates offers and links after renames and erasures.
  */
 public final class ShareUpkeep {
     private ShareUpkeep() {}
@@ -112,8 +113,12 @@ public final class ShareUpkeep {
     }
 
     /**
-     * A link whose target is erased stays, so that its tenant sees why nothing arrives. A target that gets partitions
-     * before its source does is aligned, which is still possible since only partition 0 has a cursor.
+     * Returns the link with the current name of its target. A link whose target is erased stays, so that its tenant
+     * sees why nothing arrives.
+     *
+     * <p>If the target gets several partitions while the source still has one, the link becomes <em>aligned</em>: each
+     * later source partition goes into the target partition of the same number. That is safe, because only partition 0
+     * has been copied so far.
      */
     private static Link follow(ControlState state, TenantRecord reader, Link link) {
         SharedQueue target = Objects.requireNonNullElse(locate(state, reader, link.target()), link.target());

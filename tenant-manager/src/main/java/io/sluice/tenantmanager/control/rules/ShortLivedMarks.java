@@ -11,13 +11,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks the audit records of {@link ShortLived} tenants, so that these records are evicted first. A record has only the
- * tenant's name, so its time decides to which tenant of that name it belongs.
+ * Marks the audit records of a {@link ShortLived} tenant, such as that of a test, when the tenant is deleted or purged.
+ * A full audit log evicts marked records before those of other tenants. An undelete removes the marks.
+ *
+ * <p>A record names its tenant only by name, and names can be reused. So the record's time decides to which tenant it
+ * belongs.
  */
 final class ShortLivedMarks {
     private ShortLivedMarks() {}
 
-    /** Returns the value of {@link ShortLived#shortLivedMessages} for the tenant's entries. */
+    /**
+     * Returns the mark for the tenant's records: its message count at its deletion, or null if its records are not to
+     * be marked.
+     */
     static @Nullable Long messages(ControlState state, DeletedTenant deleted) {
         return state.has(FormatFeature.KEPT_GRACE) && deleted.wasShortLived()
                 ? Long.valueOf(state.offboarding().messagesOf(deleted))

@@ -18,13 +18,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the sibling groups, which contain the further partitions of queues, from their home group. Sibling N has each
- * queue that has more than N partitions.
+ * Creates, updates and deletes the queue groups that store the partitions of queues. Users define only the <em>home
+ * group</em>, such as {@code orders}, which has partition 0 of each queue. The <em>sibling group</em> {@code orders~N}
+ * has partition N of each queue with more than N partitions, and can be in another data shard.
  */
 final class SiblingRules {
     private SiblingRules() {}
 
-    /** Refuses a definition for a sibling. A sibling may move, but has no definition of its own. */
+    /** Refuses a request that defines a sibling directly. A sibling may be moved, but its definition is derived. */
     static @Nullable Refused refuseDefinition(String group, String field) {
         return Partitions.numberIn(group) == Partitions.ALL
                 ? null

@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands that soft-delete, undelete and erase queues, groups and subscriptions. A soft-deleted item stays
- * in its shard until its grace period ends.
+ * Validates and applies the control commands that soft-delete, undelete and erase <em>items</em>: queues, groups and
+ * subscriptions. A soft-deleted item, which names call <em>kept</em>, is invisible to clients. Its data stays in its
+ * shard for a grace period, during which it can be undeleted. To <em>erase</em> it is to remove that data permanently.
  */
 public final class SoftDeleteRules {
     private SoftDeleteRules() {}
@@ -60,7 +61,10 @@ public final class SoftDeleteRules {
                         + otherRemedy);
     }
 
-    /** Returns why the deleted queue cannot be merged into a queue with these options, or null. */
+    /**
+     * Returns why the messages of a soft-deleted queue cannot be merged into the new queue that has taken its name, or
+     * null.
+     */
     public static @Nullable Refused refuseMerge(String address, QueueOptions deleted, QueueOptions successor) {
         GroupForm form = deleted.get(QueueOption.FORM) == GroupForm.WORK
                 ? successor.get(QueueOption.FORM)
@@ -133,7 +137,8 @@ public final class SoftDeleteRules {
                 .toList();
         items.forEach(item -> erase(pending, tenant, item, erase.reason()));
         if (deleted == null && MoveRules.refuseWhileMoving(pending.state(), tenant) == null) {
-            // Siblings may have remained only for these partitions. During a move, a later change deletes them.
+            // A sibling group may have existed only for the erased partitions, and is deleted now. A moving group
+            // cannot be deleted, so during a move that is left to a later change.
             pending.tenant = tenant;
             items.stream()
                     .filter(item -> item.parts().size() > 1)
@@ -177,6 +182,7 @@ public final class SoftDeleteRules {
                 .orElse(part);
     }
 
+    /** Removes the record of a soft-deleted item that is undeleted or erased. */
     static void end(ChangeSet pending, DeletedItem item) {
         pending.endedItems.add(item.id());
         pending.offboarding.add(state -> state.items().remove(item));

@@ -15,8 +15,9 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates in-memory groups, and changes a group's storage between disk and memory. Such a change is a move between a
- * shard and its memory shard.
+ * Validates queue groups that keep their messages only in memory, and changes a group's storage between disk and
+ * memory. Each data shard has a companion <em>memory shard</em> for its in-memory groups, so such a change is a move of
+ * the group between the two.
  */
 final class StorageRules {
     /**

@@ -22,8 +22,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the soft deletion, undelete and erasure of a subscription. Each partition gets a task, so a recorded change
- * reaches all of them.
+ * Validates and applies the soft deletion, undelete and erasure of a durable subscription. A soft-deleted subscription
+ * retains its messages for a grace period, and erasing it removes them. Each change adds a {@link ShardTask} for every
+ * partition of the queue. Tasks stay until they are confirmed, so the change reaches all partitions even after a
+ * failure.
  */
 final class SubscriptionDeleteRules {
     private SubscriptionDeleteRules() {}
@@ -40,8 +42,8 @@ final class SubscriptionDeleteRules {
         }
         if (parts.size() != retire.belowIds().size()
                 || isUnderWay(pending, parts, retire.subscription().name())) {
-            // The request may have seen the subscription that the open change replaces. Its item would then hide the
-            // item with the messages.
+            // The request may describe the subscription as it was before the unfinished change. Accepting it would
+            // record a second, newer deletion, which would hide the one that has the messages.
             return new Refused(
                     Refused.Reason.UNAVAILABLE,
                     "",

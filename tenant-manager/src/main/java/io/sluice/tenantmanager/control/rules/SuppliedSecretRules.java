@@ -11,15 +11,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the secrets that callers choose for API keys.
+ * Validates the secrets that users supply for API keys instead of letting the server generate them.
  *
  * <p><em>Invariant:</em> no two keys of a tenant have the same secret, because a login finds its key by tenant and
- * secret. Other tenants are not checked, because a refusal would reveal their secret.
+ * secret. The keys of other tenants are not compared, because a refusal would reveal that one of them has this secret.
  */
 final class SuppliedSecretRules {
     private SuppliedSecretRules() {}
 
-    /** Returns whether the specification repeats the request that created this key. */
+    /** Returns whether the specification is a retry of the request that created this key. */
     static boolean repeats(Key key, KeySpec spec) {
         return spec.isSupplied()
                 && key.hasSecret(spec.hash())

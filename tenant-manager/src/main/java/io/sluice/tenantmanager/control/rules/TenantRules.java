@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the commands that create, change, suspend and permanently delete tenants, and that create and change plans.
+ * Validates and applies the control commands that create, change, suspend and permanently delete tenants, and that
+ * create and change plans (named sets of limits). Each public method records its changes in the {@link ChangeSet} and
+ * returns null, or returns a refusal. Deletions that can be undone are in {@link OffboardingRules}.
  */
 public final class TenantRules {
     private TenantRules() {}
@@ -165,7 +167,7 @@ public final class TenantRules {
         }
         pending.removed = tenant;
         pending.identities = pending.identities.withoutTenant(tenant.name());
-        RoleRules.release(pending, tenant.name());
+        ShardRoleRules.release(pending, tenant.name());
         pending.changes.add(Change.delete("tenant " + tenant.name()));
         return null;
     }

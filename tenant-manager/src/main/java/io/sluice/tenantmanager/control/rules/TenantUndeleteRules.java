@@ -22,7 +22,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the undelete of a soft-deleted tenant, which gets back its ids, API keys, logins and placement. */
+/**
+ * Validates and applies the undelete of a soft-deleted tenant, whose data has stayed in the data shards. The tenant
+ * gets back its id, groups, API keys and login settings, and its dedicated shard if that is still free. Its in-memory
+ * groups start empty.
+ */
 final class TenantUndeleteRules {
     private TenantUndeleteRules() {}
 
@@ -42,7 +46,7 @@ final class TenantUndeleteRules {
         pending.changes.add(Change.create("tenant " + name + " from account " + tenant.account()));
         ShortLivedMarks.undeleted(pending, deleted);
         restoreLogins(pending, deleted, name);
-        RoleRules.reclaim(pending, tenant, deleted.dedicatedShard(), deleted.pinned());
+        ShardRoleRules.reclaim(pending, tenant, deleted.dedicatedShard(), deleted.pinned());
         return null;
     }
 
@@ -85,8 +89,8 @@ final class TenantUndeleteRules {
     }
 
     /**
-     * Sends the tenant's name to the group's shard, and repeats the definitions that were confirmed while the tenant
-     * was deleted.
+     * Sends the group's definition to its shard again, because the tenant may have a new name. It also sends the queues
+     * that are not marked as ready, because confirmations that arrived while the tenant was deleted were ignored.
      */
     private static void define(ChangeSet pending, TenantRecord tenant, GroupRecord group) {
         pending.defineGroup(tenant, group);

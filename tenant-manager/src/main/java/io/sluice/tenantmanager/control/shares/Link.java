@@ -4,9 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link, by which a tenant copies another tenant's offered stream into a queue of its own. Immutable.
+ * The stored definition of a link, which continuously copies a stream of one tenant (the <em>owner</em>) into a queue
+ * of another (the <em>reader</em>). The link belongs to the reader, and copies only while the owner has an
+ * {@link Offer} for it. Immutable.
  *
- * @param slot the lowest number that no other link of the tenant had when this one was created
+ * @param slot the number under which the link's read offsets are stored: the lowest that no other link of the reader
+ *     had when this one was created
  * @param owner with {@code group} and {@code queue}, the source as the reader named it
  * @param source null while the link waits for its first offer
  */
@@ -20,11 +23,12 @@ public record Link(
         long createdMs,
         @Nullable Source source) {
     /**
-     * The stream to which a link is tied for good, and the last offer that the link had for it. The lists have an
+     * The stream to which a link is permanently tied, and the last offer that the link had for it. The lists have an
      * offset for each partition; a partition that was added later starts at offset 1.
      *
-     * @param starts where the link began
-     * @param floors the link skips to these offsets, since a renewed offer does not cover earlier messages
+     * @param starts the offsets at which the link began
+     * @param floors the lowest offsets that the link may copy. If an offer is revoked and later renewed without
+     *     history, the link skips the messages from before the renewal
      * @param aligned whether each partition goes into the target's partition of the same number. Otherwise all go into
      *     partition 0
      */

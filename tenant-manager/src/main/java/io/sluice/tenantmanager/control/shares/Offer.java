@@ -1,12 +1,13 @@
 package io.sluice.tenantmanager.control.shares;
 
 /**
- * A tenant's permission for one other tenant to copy one stream. Immutable.
+ * A permission from a stream's tenant (the <em>owner</em>) for one other tenant (the <em>reader</em>) to copy that
+ * stream with a {@link Link}. Immutable.
  *
- * @param reader the name that the owner gave
- * @param readerId the first tenant that had this name since the offer was made; 0 while there was none. The owner must
- *     not learn which is the case
- * @param filter the message keys that the offer covers; see {@code KeyFilter}
+ * @param reader the reader's name, as the owner wrote it
+ * @param readerId the id of the first tenant that has had this name since the offer was made; 0 while there was none.
+ *     It is hidden from the owner, who must not learn which tenants exist
+ * @param filter the message keys that may be copied; see {@code KeyFilter}
  * @param history whether a link starts at the stream's first message, instead of at its end
  */
 public record Offer(

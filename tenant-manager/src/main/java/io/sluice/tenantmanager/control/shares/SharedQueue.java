@@ -7,9 +7,10 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refers to the queue at one end of a link. The id identifies it; the names are the last ones that it had. Immutable.
+ * Refers to the stream of an {@link Offer}, or to the target queue of a {@link Link}. The id identifies the queue. The
+ * names are the last known ones, since an undelete can rename a queue. Immutable.
  *
- * @param id of partition 0
+ * @param id the queue id of partition 0
  */
 public record SharedQueue(long id, String group, String queue) {
     public static SharedQueue of(QueuePart first) {

@@ -14,7 +14,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offers and links of all tenants, also of soft-deleted ones.
+ * The part of the control state that concerns streams shared between tenants. It has each tenant's {@link Offer}s,
+ * which permit another tenant to copy a stream, and its {@link Link}s, which do the copying. Soft-deleted tenants are
+ * included.
  *
  * <p><em>Confined to:</em> written by the apply thread alone; read by any thread.
  */

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The offers that one tenant has made, and its links, each in the order of their ids. Immutable. */
+/**
+ * One tenant's part in the sharing of streams: the {@link Offer}s by which it lets others copy its streams, and the
+ * {@link Link}s by which it copies theirs. Both are sorted by id. Immutable.
+ */
 public record TenantShares(List<Offer> offers, List<Link> links) {
     public static final TenantShares NONE = new TenantShares(List.of(), List.of());
 

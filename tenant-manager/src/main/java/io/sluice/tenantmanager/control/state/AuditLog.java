@@ -9,10 +9,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the most recent audit records, ordered by their sequence numbers.
+ * Stores a limited number of audit records, which say who changed or tried to change the control state, ordered by
+ * their sequence numbers.
  *
- * <p>Operators and tenants each have an {@link AuditPool}, so no action of a tenant evicts a record of an operator.
- * <i>Confined to:</i> written by the apply thread alone; read by any thread.
+ * <p>The records of operators and those of tenants are in separate {@link AuditPool}s, each with its own size limit. So
+ * no action of a tenant evicts a record of an operator. <i>Confined to:</i> written by the apply thread alone; read by
+ * any thread.
  */
 final class AuditLog {
     private final ConcurrentSkipListMap<Long, AuditRecord> records = new ConcurrentSkipListMap<>();
@@ -25,17 +27,17 @@ final class AuditLog {
         return Collections.unmodifiableNavigableMap(records);
     }
 
-    /** See {@link AuditPool#addInOrder}. */
+    /** Adds a record, and evicts the oldest one of its owner or pool if a limit is exceeded. */
     void addInOrder(AuditRecord record) {
         poolOf(record).addInOrder(record);
     }
 
-    /** See {@link AuditPool#addFairly}. */
-    boolean addFairly(AuditRecord record, boolean act) {
-        return poolOf(record).addFairly(record, act);
+    /** Adds a record with the eviction order of {@link AuditPool}. Returns false if the record itself was dropped. */
+    boolean addFairly(AuditRecord record, boolean external) {
+        return poolOf(record).addFairly(record, external);
     }
 
-    /** See {@link ControlState#markAudit}. */
+    /** Sets {@link AuditRecord#shortLivedMessages} of the records that match. */
     void mark(Predicate<AuditRecord> which, @Nullable Long shortLivedMessages) {
         for (AuditRecord record : records.values().stream().filter(which).toList()) {
             poolOf(record).replace(record.withShortLivedMessages(shortLivedMessages));

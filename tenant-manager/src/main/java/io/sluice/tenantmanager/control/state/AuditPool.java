@@ -14,9 +14,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A set of audit records with a size limit, which chooses the record to evict when it is full. An <i>owner</i> is a
- * tenant or an operator. An <i>attempt</i> is a request that was refused or changed nothing. Fair eviction prefers
- * repeats, attempts, the records of short-lived tenants, and then the owner with the most records.
+ * A set of audit records with a limit on its size, and on the records of each <i>owner</i> (a tenant or an operator).
+ * It chooses which record to evict, so that a flood of requests cannot erase the history of others.
+ *
+ * <p>An <i>attempt</i> is a request that was refused or changed nothing. {@link #addFairly} evicts, in this order of
+ * preference: a duplicate of the new record (for actions in data shards), an attempt, a record about a
+ * {@link ShortLived} tenant, and a record of the owner with the most records.
  *
  * <p><i>Invariants:</i> the choice depends only on the stored records, so a replica that loaded a snapshot makes the
  * same one. <i>Confined to:</i> the apply thread.
@@ -44,7 +47,10 @@ final class AuditPool {
         this.maxCountOfOwner = maxCountOfOwner;
     }
 
-    /** Adds a record and evicts the oldest one if needed, as in the format versions before {@code FAIR_AUDIT}. */
+    /**
+     * Adds a record, and evicts the oldest one of its owner or of the pool if a limit is exceeded. It is used until the
+     * cluster enables {@code FAIR_AUDIT}, and for loading stored records.
+     */
     void addInOrder(AuditRecord record) {
         List<AuditRecord> own = insert(record);
         if (own.size() > maxCountOfOwner) {
@@ -55,43 +61,48 @@ final class AuditPool {
     }
 
     /**
-     * Adds a record. A change evicts another record if needed, but an attempt is dropped if the pool is full.
+     * Adds a record. If that exceeds a limit, the record of a change evicts another one, but the record of an attempt
+     * is dropped.
      *
-     * @param act whether the action happened in a data shard, so that it may have changed nothing
+     * @param external whether the action happened in a data shard. It is then recorded as done even if it changed
+     *     nothing, so duplicates are evicted first
      * @return whether the record was added
      */
-    boolean addFairly(AuditRecord record, boolean act) {
+    boolean addFairly(AuditRecord record, boolean external) {
         List<AuditRecord> own = insert(record);
         if (own.size() > maxCountOfOwner || all.size() > maxCount) {
-            remove(record.changedSomething() ? displacedBy(record, act, own) : record);
+            remove(record.changedSomething() ? displacedBy(record, external, own) : record);
         }
         return all.containsKey(record.sequence());
     }
 
-    private AuditRecord displacedBy(AuditRecord record, boolean act, List<AuditRecord> own) {
-        List<AuditRecord> repeats = act ? own.stream().filter(record::repeats).toList() : List.of();
+    private AuditRecord displacedBy(AuditRecord record, boolean external, List<AuditRecord> own) {
+        List<AuditRecord> repeats = external ? own.stream().filter(record::repeats).toList() : List.of();
         if (repeats.size() > 2) {
-            // The first and the newest one stay.
+            // Evict the second newest duplicate, so that the first and the newest one stay.
             return repeats.get(repeats.size() - 2);
         }
         if (own.size() > maxCountOfOwner) {
             List<AuditRecord> ownAttempts =
                     own.stream().filter(each -> !each.changedSomething()).toList();
             return ownAttempts.isEmpty()
-                    ? ShortLived.firstToEvict(own).orElseGet(() -> ofLargestShare(own))
-                    : ofLargestShare(ownAttempts);
+                    ? ShortLived.firstToEvict(own).orElseGet(() -> oldestOfBusiest(own))
+                    : oldestOfBusiest(ownAttempts);
         }
         return attempts.isEmpty()
-                ? ShortLived.firstToEvict(all.values()).orElseGet(() -> ofLargestShare(largest(byOwner.values())))
-                : ofLargestShare(largest(attempts.values(), owner));
+                ? ShortLived.firstToEvict(all.values()).orElseGet(() -> oldestOfBusiest(largest(byOwner.values())))
+                : oldestOfBusiest(largest(attempts.values(), owner));
     }
 
-    /** Follows the largest branch of {@link AuditRecord#share} to its end, and returns the oldest record there. */
-    private static AuditRecord ofLargestShare(List<AuditRecord> ofOneOwner) {
+    /**
+     * Returns the oldest record of the busiest API key and action. At each level of {@link AuditRecord#evictionPath},
+     * it narrows the records to the name that has the most.
+     */
+    private static AuditRecord oldestOfBusiest(List<AuditRecord> ofOneOwner) {
         List<AuditRecord> branch = ofOneOwner;
-        for (int depth = 0; depth < branch.get(0).share().size(); depth++) {
+        for (int depth = 0; depth < branch.get(0).evictionPath().size(); depth++) {
             int level = depth;
-            branch = largest(branch, each -> each.share().get(level));
+            branch = largest(branch, each -> each.evictionPath().get(level));
         }
         return branch.get(0);
     }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param target the affected object, for example {@code acme:orders}
  * @param what a summary of the changes
  * @param result {@code done}, {@code unchanged}, or why it was refused
- * @param makers see {@link KeyLineage}; null in the format versions before {@code FAIR_AUDIT}
+ * @param makers the chain of API keys that created the requester's key; see {@link KeyLineage}. Null until the cluster
+ *     enables {@code FAIR_AUDIT}
  */
 public record AuditRecord(
         long sequence,
@@ -38,10 +39,13 @@ public record AuditRecord(
     /** Actions whose target is a tenant, though their names do not say so. */
     private static final List<String> ON_TENANTS = List.of("erase deleted", "hold expiry", "release expiry");
 
-    /** Further such actions. They stand apart, since {@link #ON_TENANTS} decides which records the machine evicts. */
+    /**
+     * More actions whose target is a tenant. They cannot be added to {@link #ON_TENANTS}, because that list decides
+     * which records are evicted, and replicas of all releases must evict the same ones.
+     */
     private static final List<String> ON_LIMITS = List.of("patch limit rules", "expire limit rules");
 
-    /** Further such actions, which the tenant's own list of records leaves out. */
+    /** More actions whose target is a tenant. The list of records that a tenant sees omits them. */
     private static final List<String> ON_KEYS_AND_IMPORTS = List.of("make device keys", "begin import", "import keys");
 
     public AuditRecord(
@@ -102,10 +106,11 @@ public record AuditRecord(
     }
 
     /**
-     * Returns the record's path in the tree by which a tenant's records share their capacity: the creators of its API
-     * key, the key, an empty name for the key's own records, and the action. No path is a prefix of another.
+     * Returns the path by which {@link AuditPool} groups records when it looks for the busiest source to evict from.
+     * The path has the creators of the API key, the key itself, an empty name, and the action. The empty name separates
+     * a key's own records from those of the keys that it created, so no path is a prefix of another.
      */
-    List<String> share() {
+    List<String> evictionPath() {
         List<String> path = new ArrayList<>(makers == null ? List.of() : makers);
         path.add(byKey() ? who.substring(KEY.length()) : "(" + who + ")");
         path.add("");

@@ -21,13 +21,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts a tenant's temporary queues and undeclared subscriptions, which clients have created in the data shards, as
- * the proposer of a command saw them. The counts are logged with the command. So all replicas check the quotas alike,
- * and concurrent definitions cannot exceed a quota together.
+ * Counts the objects that a tenant's clients have created directly in the data shards: temporary queues, and
+ * subscriptions that no queue definition declares. They count towards the tenant's quotas, but the control state does
+ * not contain them.
+ *
+ * <p>The node that appends a control command therefore reads the counts, and stores them in the log entry. All replicas
+ * then {@link #check} the quotas with the same numbers, and in log order, so concurrent definitions cannot exceed a
+ * quota together.
  *
  * @param localQueues the number of temporary queues
  * @param subscriptions the number of subscriptions that no definition declares
- * @param mostSubscriptions the proposer's {@code groups.maxSubscriptionsPerTenant}
+ * @param mostSubscriptions that node's setting {@code groups.maxSubscriptionsPerTenant}
  */
 public record ClientMade(int localQueues, long subscriptions, int mostSubscriptions) {
 
@@ -39,8 +43,8 @@ public record ClientMade(int localQueues, long subscriptions, int mostSubscripti
             return null;
         }
         TenantRecord tenant = state.tenant(command.target().split(":", 2)[0]);
-        // This is read before the shards' counts, so that they include all that is confirmed. Other subscriptions may
-        // briefly count twice.
+        // The declared subscriptions are subtracted from the shards' count below. They are read first, so that the
+        // shards' count includes all that is subtracted. Those not yet confirmed may briefly count twice.
         long confirmed = tenant == null ? 0 : confirmedSubscriptions(state, tenant);
         return shards.census(tenant == null ? 0 : tenant.id())
                 .map(census -> new ClientMade(
@@ -99,8 +103,8 @@ public record ClientMade(int localQueues, long subscriptions, int mostSubscripti
     }
 
     /**
-     * Returns the weighted number of subscriptions that a definition adds. Nothing is subtracted, because a
-     * subscription stays in its shard when it is removed from the definition.
+     * Returns the number of subscriptions that a definition adds; one with a long selector counts as several. Nothing
+     * is subtracted, because a subscription stays in its shard when it is removed from the definition.
      */
     private static long added(QueueRecord queue, @Nullable QueueRecord before) {
         if (queue.form() == GroupForm.WORK || queue.equals(before)) {

@@ -4,12 +4,14 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of the control log: a command with its time and its requester.
+ * One entry of the control shard's Raft log: a command with its time and its requester.
  *
- * @param timeMs the cluster's time at the proposer; machine time ignores it if it is earlier
+ * @param timeMs the cluster's time on the node that appended the entry. The control state's clock advances to it, but
+ *     never goes back
  * @param who the requester, as in {@link AuditRecord#who}
  * @param from the requester's remote address
- * @param requestId lets the proposer recognize its own entry; unique in the cluster
+ * @param requestId lets that node recognize its own entry when it is applied; unique in the cluster
+ * @param clientMade the counts of clients' own queues and subscriptions, if the command's quota check needs them
  */
 public record ControlEntry(
         long timeMs,

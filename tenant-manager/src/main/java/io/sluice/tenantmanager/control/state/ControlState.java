@@ -36,8 +36,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of the control shard: tenants, plans, nodes, open tasks and the audit log, as maps of immutable
- * values.
+ * The replicated state of the <em>control shard</em>, the Raft log that stores the cluster's metadata, like Kafka's
+ * metadata log. It has the tenants with their API keys and queue definitions, the plans, the nodes, the audit log, and
+ * the open {@link ShardTask}s, which are changes that data shards have yet to confirm. Its values are immutable. Its
+ * only clock is the <em>machine time</em>, the latest timestamp of the applied entries.
  *
  * <p><i>Invariants:</i> see {@link #verify()}. <i>Confined to:</i> written by the apply thread alone. Any thread may
  * read it, and sees each value whole, but two values may be from different moments.
@@ -247,6 +249,7 @@ public final class ControlState {
         counters = new Counters(index, Math.max(c.timeMs(), timeMs), c.auditSequence(), c.placed());
     }
 
+    /** Advances the round-robin counter that selects the shard of the next new group. */
     public void placed(long count) {
         Counters c = counters;
         counters = new Counters(c.lastIndex(), c.timeMs(), c.auditSequence(), c.placed() + count);
@@ -300,13 +303,14 @@ public final class ControlState {
         tasks.remove(id);
     }
 
+    /** Adds an audit record for the entry. */
     public void record(ControlEntry entry, String what, String result) {
         recordAt(counters.timeMs(), entry, what, result);
     }
 
     /**
-     * Adds an audit record with an explicit time, for an action that happened outside the log while machine time stood
-     * still.
+     * Adds an audit record with an explicit time. An offline restore needs that, because machine time does not advance
+     * without log entries.
      */
     public void recordAt(long timeMs, ControlEntry entry, String what, String result) {
         Counters c = counters;
@@ -372,8 +376,8 @@ public final class ControlState {
     }
 
     public void load(Image image) {
-        // The counters change first, as for an entry, because other threads detect by the index that the state is
-        // changing.
+        // The counters change first, as when an entry is applied, because other threads compare the index to detect
+        // that the state is changing.
         counters = image.counters();
         usage.load(image.usage());
         tenants.clear();
@@ -399,8 +403,8 @@ public final class ControlState {
     }
 
     /**
-     * The content of a snapshot. Each nullable component is null while it is empty, as in the format versions before
-     * it.
+     * The content of a snapshot. Each nullable component is null while it is empty, so that it is not written, and
+     * releases that predate the component can read the snapshot.
      */
     public record Image(
             Counters counters,

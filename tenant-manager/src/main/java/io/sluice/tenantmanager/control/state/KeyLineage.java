@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the chain of API keys that created an API key. The audit log charges a key's records to its creators too, so a
- * key gains no capacity there by creating other keys. It changes no state.
+ * Finds the chain of API keys that created an API key. A full audit log evicts records of the key that has the most,
+ * and counts a key's records for its creators too. A key therefore cannot push out the records of other keys by
+ * creating more keys and spreading its requests over them. The class changes no state.
  */
 final class KeyLineage {
     /** Stands for a creator that was revoked or cannot be determined. No API key has such a name. */
@@ -23,8 +24,8 @@ final class KeyLineage {
     private KeyLineage() {}
 
     /**
-     * Returns the creators of the API key that {@code who} names, beginning with the key that an operator created. It
-     * is empty for operators and nodes.
+     * Returns the creators of the API key that {@code who} names, beginning with the key that an operator created, and
+     * cut off after four names. It is empty for operators and nodes.
      */
     static List<String> makers(@Nullable TenantRecord tenant, String who) {
         if (tenant == null || !who.startsWith(AuditRecord.KEY)) {
@@ -53,8 +54,8 @@ final class KeyLineage {
     }
 
     /**
-     * Returns the name of the key's creator. A key that has rotated its own secret has that name only in its old
-     * secret.
+     * Returns the name of the key's creator. After a key has rotated itself, its new secret names the key itself, so
+     * only the old secret still names the creator.
      */
     private static String makerOf(Key key) {
         return key.secrets()

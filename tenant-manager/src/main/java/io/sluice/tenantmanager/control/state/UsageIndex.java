@@ -14,7 +14,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps each hour to the entries of the control log that contain its usage records. It takes 32 bytes for each entry.
+ * Maps each hour to the entries of the control log that contain tenants' usage statistics for that hour. Such an entry
+ * is a <em>block</em> ({@link RecordUsage}). The statistics stay in the log on disk, and this index takes only 32 bytes
+ * of heap for each block.
  *
  * <p><i>Invariants:</i> an hour's array is never changed, and is sorted by log index. <i>Confined to:</i> written by
  * the apply thread alone; read by any thread.

@@ -1,4 +1,4 @@
-/** The state of the control shard. Only the control machine and its rules change it. */
+/** The state of the control shard. While a node runs, only {@code ControlMachine} and its rules change it. */
 @NullMarked
 package io.sluice.tenantmanager.control.state;
 

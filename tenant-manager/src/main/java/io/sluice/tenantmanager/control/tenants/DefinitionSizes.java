@@ -7,7 +7,10 @@ import io.sluice.tenantmanager.control.identity.Key;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-/** Estimates the heap that a tenant's definitions take, in the control state and in the data shards. */
+/**
+ * Estimates the JVM heap that a tenant's definitions (groups, queues, labels and API keys) take, in the control state
+ * and in the data shards. {@code DefinitionHeap} uses the estimates to refuse definitions that would not fit.
+ */
 public final class DefinitionSizes {
     private static final int TENANT_BYTES = 4_000;
     private static final int GROUP_BYTES = 600;
@@ -60,7 +63,7 @@ public final class DefinitionSizes {
         return bytes;
     }
 
-    /** Estimates a tenant's heap in the data shards in advance. The shards later charge their real use. */
+    /** Estimates the heap that a tenant's definitions will take in the data shards, which later count it exactly. */
     public static long inShards(TenantRecord tenant) {
         return inShards(tenant.groups().values());
     }

@@ -8,13 +8,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A soft-deleted queue, group or subscription. Its shards store its data until its grace period ends. Immutable.
+ * A soft-deleted queue, group or subscription. Its shards retain its data, and it can be undeleted, until its grace
+ * period ends at {@code eraseMs}. Immutable.
  *
- * @param id the control index of its deletion
+ * @param id the index of its deletion in the control log
  * @param queue empty for a group
- * @param parts the home group, followed by its siblings. For a queue, each contains only that queue, and may have moved
- *     since
- * @param contents null if a shard did not respond
+ * @param parts one group record for each partition, as at the deletion. For a queue or subscription, each contains only
+ *     that queue, and the group may have moved to another shard since
+ * @param contents its size at the deletion; null if a shard did not respond
  * @param subscription null unless the item is a subscription; its queue is then live, or is soft-deleted too
  */
 public record DeletedItem(

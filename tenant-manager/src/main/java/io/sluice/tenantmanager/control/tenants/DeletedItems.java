@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the soft-deleted queues, groups and subscriptions of all tenants.
+ * The part of the control state that lists the soft-deleted queues, groups and subscriptions of all tenants. These can
+ * still be undeleted; names call them <em>kept</em>.
  *
  * <p><i>Invariants:</i> the group of a soft-deleted queue is live or soft-deleted. <i>Confined to:</i> written by the
  * apply thread alone; read by any thread.

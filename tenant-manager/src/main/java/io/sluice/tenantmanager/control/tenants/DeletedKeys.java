@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the soft-deleted API keys of all tenants. No login, definition or export sees them, because they are in no
- * {@link TenantRecord}.
+ * The part of the control state that lists the soft-deleted API keys of all tenants: keys that are revoked, but can
+ * still be undeleted. They are in no {@link TenantRecord}, so logins and exports do not find them.
  *
  * <p><i>Confined to:</i> written by the apply thread alone; read by any thread.
  */
@@ -35,9 +35,10 @@ public final class DeletedKeys {
     }
 
     /**
-     * Returns the live and soft-deleted API keys that a permanent revocation of this name ends.
+     * Returns the live and soft-deleted API keys that a permanent revocation of this name removes.
      *
      * @param made whether to include the keys that were created with them, transitively
+     * @param sparedIds the ids of soft-deleted keys of this name that are to stay
      */
     public Set<Key> endedBy(TenantRecord tenant, String name, boolean made, List<Long> sparedIds) {
         Set<Key> named = new LinkedHashSet<>();

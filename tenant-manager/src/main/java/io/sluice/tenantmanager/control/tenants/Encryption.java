@@ -5,7 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The control shard's state for encryption at rest. Immutable.
+ * The control shard's state for encryption at rest. Each tenant has a <em>storage key</em>, which encrypts its message
+ * bodies. Immutable.
  *
  * @param enabled whether new bodies are encrypted; the keys stay when it is switched off
  * @param keys storage keys by tenant id

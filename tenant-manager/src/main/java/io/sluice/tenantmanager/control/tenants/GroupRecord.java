@@ -7,11 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A queue group's definition and where it is placed.
+ * The stored definition of a queue group, which is a named set of one tenant's queues in the same data shard.
+ * Immutable.
  *
  * @param id never reused
- * @param shard number of its data shard
- * @param ready whether its shard confirmed that it exists
+ * @param form the default queue type of its new queues
+ * @param shard the number of its data shard
+ * @param ready whether that shard has confirmed the group's creation
  */
 public record GroupRecord(
         long id, String name, GroupForm form, int shard, boolean ready, SortedMap<String, QueueRecord> queues) {
@@ -20,7 +22,8 @@ public record GroupRecord(
     }
 
     /**
-     * Returns whether this is a sibling group, which contains further {@link Partitions} of its home group's queues.
+     * Returns whether this is a sibling group, such as {@code orders~3}, which has partition 3 of the queues of
+     * {@code orders}; see {@link Partitions}.
      */
     public boolean isSibling() {
         return Partitions.isSibling(name);

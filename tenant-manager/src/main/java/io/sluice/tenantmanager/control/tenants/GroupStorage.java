@@ -3,7 +3,10 @@ package io.sluice.tenantmanager.control.tenants;
 import io.sluice.config.ShardNumbers;
 import java.util.Locale;
 
-/** Where a group keeps its messages. The names are in the log. */
+/**
+ * Whether a queue group stores its messages on disk or only in memory. Each data shard has a companion <em>memory
+ * shard</em>, with its own number, for its in-memory groups. The names of the constants are stored in the control log.
+ */
 public enum GroupStorage {
     DISK,
     MEMORY;
@@ -13,7 +16,7 @@ public enum GroupStorage {
         return ShardNumbers.isMemoryShard(shard) ? MEMORY : DISK;
     }
 
-    /** The shard or its memory shard, whichever has this storage. */
+    /** Given either number of a shard and its memory shard, returns the number of the one with this storage. */
     public int in(int shard) {
         return this == MEMORY ? ShardNumbers.memoryShard(shard) : ShardNumbers.home(shard);
     }

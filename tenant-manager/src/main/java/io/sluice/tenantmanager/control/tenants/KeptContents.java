@@ -1,6 +1,6 @@
 package io.sluice.tenantmanager.control.tenants;
 
-/** The messages, bytes and heap of a queue, group or subscription at its deletion, as its shards counted them. */
+/** The size of a soft-deleted queue, group or subscription at its deletion, as its shards counted it. */
 public record KeptContents(long messages, long bytes, long heapBytes) {
     public static final KeptContents NONE = new KeptContents(0, 0, 0);
 

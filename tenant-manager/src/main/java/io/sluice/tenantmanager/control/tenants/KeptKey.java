@@ -5,11 +5,12 @@ import io.sluice.tenantmanager.control.limits.LimitRule;
 import java.util.List;
 
 /**
- * A soft-deleted API key: one that was revoked with a grace period. Its secrets are invalid unless it is undeleted.
- * Immutable.
+ * A soft-deleted API key: one that is revoked, but can be undeleted until its grace period ends. Its secrets are
+ * invalid meanwhile. Immutable.
  *
- * @param id the control index of its revocation
- * @param rules the limit rules that its tenant had set for it; the operator's stay in place, dormant
+ * @param id the index of its revocation in the control log
+ * @param rules the limit rules that the tenant had set for the key, which an undelete restores. An operator's rules are
+ *     not here, because they stay in the tenant's limits
  */
 public record KeptKey(
         long id, long tenantId, Key key, List<LimitRule> rules, long deletedMs, String deletedBy, long eraseMs) {

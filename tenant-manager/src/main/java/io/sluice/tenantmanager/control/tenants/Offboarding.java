@@ -13,8 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the control state that concerns deletion: the protected tenants, the soft-deleted tenants, items and API
- * keys, and the receipts of purges. In its names, <em>kept</em> means soft-deleted.
+ * The part of the control state that concerns deletion. It lists the tenants that are protected from deletion, the
+ * soft-deleted tenants, queues, groups, subscriptions and API keys, and the receipts of purged tenants. A soft-deleted
+ * object, which names call <em>kept</em>, can be undeleted until its grace period ends. To <em>purge</em> a tenant is
+ * to erase it permanently.
  *
  * <p><i>Confined to:</i> written by the apply thread alone; read by any thread.
  */
@@ -63,6 +65,7 @@ public final class Offboarding {
         return Collections.unmodifiableNavigableMap(kept);
     }
 
+    /** Returns the soft-deleted tenant with this account number, or null. */
     public @Nullable DeletedTenant find(long account) {
         return kept.values().stream()
                 .filter(each -> each.record().account() == account)
@@ -70,7 +73,10 @@ public final class Offboarding {
                 .orElse(null);
     }
 
-    /** Counts its messages with those of its deleted items. Returns {@link Long#MAX_VALUE} if a count is unknown. */
+    /**
+     * Returns the number of messages that a tenant had at its deletion, including those of its soft-deleted items.
+     * Returns {@link Long#MAX_VALUE} if a count is unknown.
+     */
     public long messagesOf(DeletedTenant tenant) {
         if (tenant.contents() == null) {
             return Long.MAX_VALUE;
@@ -86,8 +92,8 @@ public final class Offboarding {
     }
 
     /**
-     * Returns whether a tenant that a directory lacks still has its groups, because it is soft-deleted or was just
-     * undeleted.
+     * Returns whether the tenant is soft-deleted, or has ever been undeleted and is not purged. A caller that does not
+     * find such a tenant in the directory must not treat its groups as deleted.
      */
     public boolean mayReturn(long tenantId) {
         return kept.containsKey(tenantId) || undeletedMs.containsKey(tenantId);

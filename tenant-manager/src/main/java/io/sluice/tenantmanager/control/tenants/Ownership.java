@@ -3,7 +3,8 @@ package io.sluice.tenantmanager.control.tenants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The team that is responsible for a tenant, and its contact. Both are free text, and empty if not given. Immutable.
+ * The team that is responsible for a tenant, and how to contact it, for display to operators. Both are free text, and
+ * empty if not given. Immutable.
  */
 public record Ownership(String owner, String contact) {
     public static final Ownership NONE = new Ownership("", "");

@@ -3,8 +3,12 @@ package io.sluice.tenantmanager.control.tenants;
 import io.sluice.protocol.Partitions;
 import java.util.List;
 
-/** One partition of a queue, with the group that contains it. A queue without partitions has one part. */
+/**
+ * One partition of a queue, with the queue group that stores it. Each partition is in a different group: partition 3 of
+ * {@code orders/created} is in {@code orders~3}. A queue without partitions has one part.
+ */
 public record QueuePart(GroupRecord group, QueueRecord queue) {
+    /** Returns the partition number. */
     public int number() {
         return Math.max(0, Partitions.numberIn(group.name()));
     }
@@ -15,7 +19,7 @@ public record QueuePart(GroupRecord group, QueueRecord queue) {
                 + "/" + queue.name();
     }
 
-    /** The address of one part, or else the plain name. */
+    /** Returns the address of the part if there is only one, and otherwise that of the whole queue. */
     public static String addressOf(List<QueuePart> parts) {
         return parts.size() == 1
                 ? parts.get(0).address()

@@ -13,16 +13,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue's definition.
+ * A queue's definition, as the control shard stores it. A queue with partitions has one record for each. Immutable.
  *
  * @param id never reused
  * @param labels data that protocol adapters store with the queue. The tenant manager does not interpret it, and data
  *     shards do not get it
- * @param revision control index of the command that defined it last
- * @param ready whether its shard confirmed that it exists
+ * @param revision the index of the control log's entry that last set its options
+ * @param ready whether its data shard has confirmed its creation
  * @param importedId the {@link #lastingId} that a stream had before it was imported; null for other queues
- * @param mergesInto the successor of a merge source, or empty for an ordinary queue with the name of one. It is null
- *     for other names, and for a queue that got its name before format version 6
+ * @param mergesInto for a <em>merge source</em>, which is an undeleted queue such as {@code amq.merging.NAME}, the
+ *     queue into which its messages are being moved. It is empty for an ordinary queue that merely has such a name. It
+ *     is null for other names, and for a queue that got its name before the cluster reached format version 6
  */
 public record QueueRecord(
         long id,
@@ -56,8 +57,9 @@ public record QueueRecord(
     }
 
     /**
-     * Returns the id by which clients that store offsets identify a stream. An import preserves it. It is a hash,
-     * because another cluster uses the same sequence of queue ids.
+     * Returns the id by which clients that store offsets identify a stream. An import preserves it. It is a hash
+     * instead of the queue id, because queue ids follow the same sequence in every cluster, and so would collide after
+     * an import.
      */
     public long lastingId(long tenantId) {
         return importedId != null ? importedId : mix(mix(mix(tenantId) + id) + name.hashCode());

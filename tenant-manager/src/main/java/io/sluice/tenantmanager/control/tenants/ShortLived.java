@@ -9,14 +9,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An audit record or a purge receipt, which may be about a <em>short-lived</em> tenant, such as that of a test. Such a
- * tenant was deleted within a week of its creation. A chosen grace period counts as part of its life. Its entries are
- * evicted before those of other tenants.
+ * Implemented by audit records and purge receipts, so that a full list of them first evicts the entries about
+ * <em>short-lived</em> tenants. Otherwise the many tenants that tests create would displace the history of real ones. A
+ * tenant is short-lived if it was deleted within a week of its creation. If its delete request named a grace period,
+ * that counts as part of its life.
  */
 public interface ShortLived {
     long MAX_LIFE_MS = TimeUnit.DAYS.toMillis(7);
 
-    /** The newest entries about short-lived tenants stay, so that they can be read even in a full list. */
+    /** This many of the newest entries about short-lived tenants are not evicted first, so they can still be read. */
     int SPARED_COUNT = 1_000;
 
     /** The messages that the tenant had at its deletion, or null if it is not short-lived. */

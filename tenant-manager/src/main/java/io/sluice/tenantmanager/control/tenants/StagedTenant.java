@@ -4,7 +4,7 @@ import io.sluice.tenantmanager.control.identity.Key;
 import java.util.List;
 
 /**
- * A tenant whose import has begun, and that clients cannot see yet. Immutable.
+ * A tenant that is being imported from an archive. It has ids and shards, but clients cannot see it yet. Immutable.
  *
  * @param node the node that reads the archive
  */

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TenantKeys extends AbstractMap<String, Key> {
     private final Key[] sorted;
-    /** For each key, 16 bits of the hash of either secret. The heap charge of a key covers these 4 bytes. */
+    /**
+     * For each key, 16 bits of the hash of its current secret, and 16 of its old one. The heap estimate of a key
+     * includes these 4 bytes.
+     */
     private final int[] fingerprints;
 
     private final Totals totals;

@@ -17,14 +17,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant's stored definition, with its limits, API keys, groups and queues. Immutable.
+ * A tenant's definition as the control shard stores it, with its limits, API keys, queue groups and queues. Immutable.
+ *
+ * <p>Users define <em>home groups</em>, such as {@code orders}, which have partition 0 of their queues. Partition N is
+ * in the derived <em>sibling group</em> {@code orders~N}; see {@link Partitions}.
  *
  * @param id never reused
  * @param account 12 random digits that name the tenant to clients of AWS protocols, without revealing its id; never
  *     changed
  * @param limits its own settings, which override those of its plan
- * @param weight its share in the fair queuing of appends, from 1 to 100
- * @param groups by name, including the sibling groups that contain {@link Partitions}
+ * @param weight its share when tenants compete for appends to a shard's log, from 1 to 100
+ * @param groups the home groups and the sibling groups, by name
  * @param ownership null unless it has an owner or a contact, so that older format versions can read the record
  */
 public record TenantRecord(
@@ -84,7 +87,10 @@ public record TenantRecord(
         return groups.get(Partitions.stored(address));
     }
 
-    /** All partitions for a plain name, and one for {@code NAME~N}. Empty if no such queue is defined. */
+    /**
+     * Returns all partitions of a queue for the group address {@code NAME}, and only partition N for {@code NAME~N}.
+     * The list is empty if no such queue is defined.
+     */
     public List<QueuePart> parts(String groupAddress, String queue) {
         List<QueuePart> parts = new ArrayList<>();
         GroupRecord next = group(groupAddress);
@@ -199,8 +205,8 @@ public record TenantRecord(
     }
 
     /**
-     * Returns a copy in which each stream stores its {@link QueueRecord#lastingId}, for an import from format version 4
-     * on.
+     * Returns a copy in which each stream stores its {@link QueueRecord#lastingId}, so that an import preserves that
+     * id. The importing cluster needs format version 4.
      */
     public TenantRecord withLastingIds() {
         TreeMap<String, GroupRecord> copy = new TreeMap<>(groups);

@@ -4,7 +4,7 @@ import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.placement.PlacementTask;
 import io.sluice.tenantmanager.control.placement.Placements;
 import io.sluice.tenantmanager.control.placement.ShardRole;
-import io.sluice.tenantmanager.control.rules.RoleRules;
+import io.sluice.tenantmanager.control.rules.ShardRoleRules;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
@@ -90,7 +90,7 @@ public final class PlacementHandlers {
     }
 
     private void place(Request request, PlacementCommand.PlaceTenant command) {
-        List<String> holders = RoleRules.holdersOfNewShard(state, command);
+        List<String> holders = ShardRoleRules.holdersOfNewShard(state, command);
         String obstacle = holders.isEmpty() ? "" : nodes.obstacleToShard(state.cluster(), holders);
         if (obstacle.isEmpty()) {
             changes.run(request, command, done -> view(command.tenant()));

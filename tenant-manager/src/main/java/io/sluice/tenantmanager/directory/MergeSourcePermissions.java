@@ -12,24 +12,26 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 
 /**
- * Wraps an API key's permissions, so that access to a merge source is checked under the name of its successor. A merge
- * source is an undeleted queue, such as {@code amq.merging.NAME}, whose messages are being moved into the queue
- * {@code NAME}. Without this, a permission for {@code a*} would reach the messages of every merge. Safe for any thread.
+ * Wraps an API key's permissions, so that a merge source is checked under the name of the queue into which it is
+ * merged. If a deleted queue {@code NAME} is undeleted after a new queue has taken its name, it can return as the
+ * <em>merge source</em> {@code amq.merging.NAME}, whose messages are then moved into {@code NAME}. Without this
+ * wrapper, a permission for {@code a*} would match every merge source, and so reach the messages of any queue. Safe for
+ * any thread.
  */
-record RolePermissions(Permissions granted, ControlState state, String tenant) implements Permissions {
+record MergeSourcePermissions(Permissions granted, ControlState state, String tenant) implements Permissions {
 
     static Principal of(Principal key, ControlState state) {
         return new Principal(
                 key.tenantId(),
                 key.tenant(),
                 key.keyName(),
-                new RolePermissions(key.permissions(), state, key.tenant()),
+                new MergeSourcePermissions(key.permissions(), state, key.tenant()),
                 key.subject());
     }
 
     /**
-     * Returns the queue name whose permission applies. The check of the name's prefix only saves the lookup for other
-     * queues.
+     * Returns the queue name whose permission applies. Only a name with the prefix of merge sources is looked up, which
+     * keeps the check cheap for other queues.
      */
     private String resolve(String group, String name) {
         TenantRecord owner = QueueSurvey.isMergeName(name) ? state.tenant(tenant) : null;
@@ -85,6 +87,6 @@ record RolePermissions(Permissions granted, ControlState state, String tenant) i
 
     @Override
     public Permissions withAllTopics() {
-        return new RolePermissions(granted.withAllTopics(), state, tenant);
+        return new MergeSourcePermissions(granted.withAllTopics(), state, tenant);
     }
 }

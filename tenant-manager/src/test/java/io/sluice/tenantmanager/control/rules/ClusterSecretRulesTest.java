@@ -11,7 +11,7 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SecretRulesTest {
+class ClusterSecretRulesTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     private final ControlState state = new ControlState();

@@ -6,15 +6,17 @@ import io.sluice.tenantmanager.control.command.NodeCommand.EnterNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the cluster's secret of a starting node: each node must be able to decrypt what any other node encrypts.
+ * Refuses a starting node whose copy of the cluster's secret does not match those of the other nodes. The secret is a
+ * list of keys, of which the first encrypts and all decrypt. Each node must have the first key of every other node, so
+ * that it can decrypt what they encrypt.
  *
  * <p>To rotate the secret, an operator therefore adds the new key on all nodes, then makes it the first key, and
  * removes the old key last.
  */
-final class SecretRules {
+final class ClusterSecretRules {
     private static final String FIELD = "cluster.secretKey";
 
-    private SecretRules() {}
+    private ClusterSecretRules() {}
 
     static @Nullable Refused check(ClusterMap map, EnterNode enter) {
         for (ClusterMap.Member member : map.members()) {

@@ -18,10 +18,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the commands that set a shard's role, and that give a tenant a dedicated shard or take it away. */
-public final class RoleRules {
+/**
+ * Validates and applies the control commands that set a data shard's {@link ShardRole}, which decides which queue
+ * groups the shard gets. They include giving a tenant a <em>dedicated</em> shard, which no other tenant uses, and
+ * taking it away, after which the shard is a <em>spare</em>.
+ */
+public final class ShardRoleRules {
 
-    private RoleRules() {}
+    private ShardRoleRules() {}
 
     public static @Nullable Refused setRole(ChangeSet pending, SetShardRole set) {
         int count = pending.state().cluster().usableShards();
@@ -64,7 +68,7 @@ public final class RoleRules {
         return refused;
     }
 
-    /** The holders of the shard that the command would add; empty if it would add none. */
+    /** Returns the nodes that would replicate the shard that the command would add; empty if it would add none. */
     public static List<String> holdersOfNewShard(ControlState state, PlaceTenant place) {
         ChangeSet trial = new ChangeSet(state, 0, state.timeMs(), "");
         int next = state.cluster().replicas().size();
@@ -162,7 +166,7 @@ public final class RoleRules {
                 .equals(List.of(shard));
     }
 
-    /** The tenant's dedicated shard, if it has one, becomes a spare. */
+    /** Turns the tenant's dedicated shard, if it has one, into a spare. */
     static void release(ChangeSet pending, String tenant) {
         int shard = pending.placements.dedicatedTo(tenant);
         if (shard >= 0) {
