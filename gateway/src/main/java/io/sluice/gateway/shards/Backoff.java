@@ -3,14 +3,14 @@ package io.sluice.gateway.shards;
 import io.sluice.gateway.spi.Timers;
 
 /**
- * Schedules retries of commands that a shard has refused temporarily. The pause doubles with each attempt, up to a
- * second. <em>Confined to:</em> one event loop.
+ * Delays the retransmission of commands that a shard has refused temporarily, for example during a leader election. The
+ * pause starts at 25 ms and doubles with each attempt, up to a second. <em>Confined to:</em> one event loop.
  */
 public final class Backoff {
     private static final int FIRST_MS = 25;
     private static final int MAX_MS = 1_000;
 
-    /** The number of attempts that take longer than an election. Their pauses add up to 4.6 s. */
+    /** The pauses of this many attempts add up to 4.6 s, which is longer than a leader election takes. */
     private static final int ATTEMPTS_OF_AN_ELECTION = 9;
 
     private int attempts;
@@ -29,7 +29,7 @@ public final class Backoff {
         }
     }
 
-    /** Records that the commands were sent again, so that {@link #retryOnce} schedules the next retry. */
+    /** Records that the commands were retransmitted, so that the next {@link #retryOnce} schedules a retry again. */
     public void resent() {
         scheduled = false;
     }
@@ -44,6 +44,7 @@ public final class Backoff {
         return attempts >= ATTEMPTS_OF_AN_ELECTION;
     }
 
+    /** Resets the pause to its minimum. */
     public void succeeded() {
         attempts = 0;
     }

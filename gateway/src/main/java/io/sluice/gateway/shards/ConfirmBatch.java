@@ -3,7 +3,10 @@ package io.sluice.gateway.shards;
 import io.sluice.protocol.frame.Ranges;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 
-/** Collects the sequence numbers that are confirmed during one turn, as ascending ranges. */
+/**
+ * Collects the sequence numbers that a shard has confirmed to one producer, as ascending ranges. {@link ProducerLog}
+ * uses it to pass many confirms to the client in one call, at the end of an event loop iteration.
+ */
 final class ConfirmBatch {
     private final LongArrayList bounds = new LongArrayList();
 
@@ -35,6 +38,7 @@ final class ConfirmBatch {
         return bounds.size() == 2 * Ranges.MAX_COUNT;
     }
 
+    /** Removes and returns all ranges. */
     Ranges take() {
         Ranges ranges = Ranges.ofBounds(bounds.toLongArray());
         bounds.clear();

@@ -4,10 +4,11 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ShardEvent;
 
 /**
- * Retransmits a closed consumer's last settlements, and the command that removes or detaches it, until the shard has
- * confirmed both. Otherwise messages would stay checked out to a consumer that no longer exists.
+ * Completes the closing of a consumer at its shard. It retransmits the consumer's last settlements (acks and nacks),
+ * and the command that removes or detaches the consumer, until the shard has confirmed both. Otherwise the shard would
+ * keep unacked messages assigned to a consumer that no longer exists.
  *
- * <p>It outlives the connection, so it refers only to commands and ids. <em>Confined to:</em> one event loop.
+ * <p>The closer outlives the connection, so it refers only to commands and ids. <em>Confined to:</em> one event loop.
  */
 public final class ConsumerCloser implements RetransmissionTimer.Requester {
     private static final int OVERDUE_SWEEPS = 4;
@@ -30,8 +31,8 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
     }
 
     /**
-     * Takes over the sender number of a consumer that has sent its command to leave. From now on, a new closer receives
-     * the shard's events for that number.
+     * Creates a closer for a consumer that has already sent its unsubscribe or detach command. From now on, the closer
+     * receives the shard's events for the consumer's {@linkplain Senders sender number}.
      */
     public static void takeOver(ShardLink shards, long sender, ConsumerCommands commands, SettleBatcher settles) {
         ConsumerCloser closer = new ConsumerCloser(shards, sender, commands, settles);
@@ -46,7 +47,7 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
             left |= !now.attached();
             settled(now.epoch(), now.settledFrames());
         } else if (event instanceof ShardEvent.ConsumerClosed closed && closed.code() != ErrorCode.INTERNAL) {
-            // INTERNAL reports unreadable bodies, and does not prove that the consumer's end is logged.
+            // INTERNAL reports unreadable message bodies. It does not prove that the shard has removed the consumer.
             end();
         } else if (event instanceof ShardEvent.Failed failed) {
             failed(failed.code());

@@ -16,12 +16,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the commands of one consumer, and sends them to its shard. It keeps the commands that open and end the
- * consumer, so that they can be retransmitted. <em>Confined to:</em> one event loop.
+ * consumer, so that they can be retransmitted.
+ *
+ * <p>A consumer ends in one of two ways. To <em>unsubscribe</em> removes it at once. To <em>detach</em> reports that
+ * its connection is gone; the client may then resume the consumer within a grace period. <em>Confined to:</em> one
+ * event loop.
  */
 public final class ConsumerCommands implements SettleBatcher.Target {
     /**
-     * The minimum prefetch in bytes with which acks may wait for other commands. With less, a few large messages fill
-     * the prefetch, and each further delivery waits until an ack is applied.
+     * The minimum prefetch in bytes at which acks may wait to share a Raft log write with other commands. With less, a
+     * few large messages fill the prefetch, and each further delivery waits until an ack is applied.
      */
     private static final int MIN_DEFERRING_BYTES = 1 << 20;
 
@@ -61,7 +65,8 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     /**
-     * Sets the {@link Standing} that is sent when this consumer, which is one part of a merged consumer, is detached.
+     * Sets the {@link Standing} for the detach command. It is needed if the client consumes several partitions: the
+     * shard sees only its own partition, and uses the standing to decide which unacked messages count as failed.
      */
     public void setStanding(Standing where) {
         standing = where;
@@ -73,8 +78,8 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     /**
-     * Retransmits the command that subscribes or attaches the consumer. If the consumer exists, the machine repeats its
-     * response.
+     * Retransmits the command that subscribes or attaches the consumer. If the consumer already exists, the shard sends
+     * its response again.
      */
     public void resendOpen() {
         if (open != null) {
@@ -83,7 +88,10 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         }
     }
 
-    /** Returns whether a refusal of the subscription may concern only one of several copies. */
+    /**
+     * Returns whether the subscribe or attach command was retransmitted. If so, a refusal may answer only one copy of
+     * the command, and another copy may still create the consumer.
+     */
     public boolean isOpenResent() {
         return openResent;
     }
@@ -93,7 +101,8 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     /**
-     * Queries the shard for the consumer's unacked messages whose tags are above {@code afterTag}. Nothing is logged.
+     * Queries the shard for the consumer's unacked messages whose delivery tags are above {@code afterTag}, to recover
+     * deliveries that were lost on their way. Nothing is appended to the Raft log.
      */
     public void ask(int epoch, long afterTag, long upToTag) {
         shards.ask(route.shard(), new ConsumerAsk(queue.groupId(), sender, epoch, afterTag, upToTag));
@@ -105,7 +114,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     public void setPrefetch(SetPrefetchCommand change) {
-        // Each ack under a shared prefetch may be what another consumer waits for.
+        // If consumers share a prefetch, another consumer may be waiting for any ack, so no ack is delayed.
         prefetches(change.shares() ? 0 : change.prefetchCount(), change.prefetchBytes());
         send(change.from(tenantId, queue.groupId(), origin, sender));
     }
@@ -159,8 +168,8 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     /**
-     * Detaches the consumer without a grace period. Each unsettled message up to {@code lastTag} counts as failed, if
-     * its queue counts requeues as failures.
+     * Detaches the consumer without a grace period. Each unsettled message up to {@code lastTag} counts as a failed
+     * delivery, if its queue counts requeues as failures.
      */
     public void failAll(long lastTag, boolean crashed) {
         leave(new DetachConsumerCommand(
@@ -186,8 +195,8 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     /**
-     * Lets acks wait while they cover less than half of the prefetch. The consumer then has enough other messages to
-     * work on, and does not notice the delay.
+     * Lets acks wait for other commands while they amount to less than half of the prefetch. The consumer then has
+     * enough other messages to work on, and does not notice the delay.
      */
     @Override
     public boolean mayWait(long unappliedAcks) {

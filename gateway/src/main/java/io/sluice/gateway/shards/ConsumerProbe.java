@@ -9,11 +9,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries the shards whether this event loop's consumers still exist. A shard removes the consumers of a gateway that
- * it considers lost. Without a probe, a consumer that only waits for its next message would never notice that.
+ * Queries the shards whether this event loop's consumers still exist. When a shard has had no contact with a gateway
+ * for too long, it removes that gateway's consumers. Without a probe, a consumer that only waits for its next message
+ * would never notice its removal. A shard responds to a probe only if the consumer is gone.
  *
- * <p>Every ten seconds, it probes the next consumers in rotation. When contact to a shard is regained, it probes all
- * consumers of that shard. <em>Confined to:</em> one event loop.
+ * <p>Every ten seconds, this class probes the next {@link #MAX_AT_ONCE} consumers in rotation. When contact to a shard
+ * is regained, it probes all consumers of that shard. <em>Confined to:</em> one event loop.
  */
 public final class ConsumerProbe {
     private static final int EVERY_SWEEPS = 40;
@@ -28,7 +29,7 @@ public final class ConsumerProbe {
         void ask(int shard, List<ConsumerAsk> asks);
     }
 
-    /** A consumer or session state that is probed. */
+    /** A consumer, or the claim of a {@link SessionStateLink}, whose existence is probed. */
     public interface Target {
         Route route();
 
@@ -37,8 +38,8 @@ public final class ConsumerProbe {
         ConsumerAsk livenessQuery();
 
         /**
-         * Called when contact to the shard was regained. The shard may have removed this target after sending the
-         * events that arrive next.
+         * Called when contact to the shard was regained. The events that arrive next may be stale: the shard may have
+         * sent them first, and removed this target afterwards.
          */
         void doubt();
     }
@@ -63,6 +64,7 @@ public final class ConsumerProbe {
         return targets.size();
     }
 
+    /** Called every {@link RetransmissionQueue#SWEEP_MS}. Sends the periodic probes when they are due. */
     void sweep() {
         if (++sweeps < EVERY_SWEEPS) {
             return;

@@ -4,12 +4,13 @@ import it.unimi.dsi.fastutil.ints.Int2IntOpenHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Counts the <em>lapses</em> of one event loop. A lapse is a loss of contact that was so long that a shard may have
- * considered this gateway lost, and closed its producers. It is counted when contact to a shard is regained, or when
- * the event loop itself was paused.
+ * Detects that a shard may have closed this event loop's producers unnoticed. A shard closes the producers of a gateway
+ * with which it has had no contact for too long. Such a loss of contact is a <em>lapse</em>. A producer reads the count
+ * of lapses when it opens, and later compares it with the current count.
  *
- * <p>After a freeze of the node, the event loop reads its clients' requests before any shard responds. So only its own
- * clock reveals the lapse in time. <em>Confined to:</em> one event loop.
+ * <p>A lapse is counted when contact to a shard is regained, or when the event loop itself has stood still, for example
+ * in a long garbage collection. After such a pause, the event loop reads its clients' requests before any shard
+ * responds, so only its own clock reveals the lapse in time. <em>Confined to:</em> one event loop.
  */
 final class ContactLapses {
     private final LongSupplier nowNs;
@@ -21,7 +22,7 @@ final class ContactLapses {
     /** @param gatewayLostMs the time without contact after which a shard considers a gateway lost */
     ContactLapses(LongSupplier nowNs, int gatewayLostMs) {
         this.nowNs = nowNs;
-        // For the shard, the loss of contact began at the last keep-alive, which is earlier than the pause.
+        // The shard counts from the last keep-alive, which precedes the pause. So a shorter pause can be a lapse.
         this.maxPauseNs = Math.max(gatewayLostMs / 2, 2 * RetransmissionQueue.SWEEP_MS) * 1_000_000L;
         this.runningNs = nowNs.getAsLong();
     }
@@ -42,6 +43,7 @@ final class ContactLapses {
         regainedCounts.addTo(shard, 1);
     }
 
+    /** Returns the number of lapses that concern this shard, including a pause that has just ended. */
     int count(int shard) {
         running();
         return pauseCount + regainedCounts.get(shard);

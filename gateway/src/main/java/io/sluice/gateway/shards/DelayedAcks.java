@@ -5,7 +5,8 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Times the delayed acks of one event loop. All delays are equal, so one queue and one timer serve all consumers.
+ * The timer for acks that the gateway delays, so that it can send several of them to the shard in one command. All
+ * delays are equal, so one queue and one timer serve all consumers of an event loop.
  *
  * <p><em>Invariants:</em> a task runs after at least {@link #MAX_DELAY_MS} minus {@link #STEP_MS}, and on an idle loop
  * within {@link #MAX_DELAY_MS}. <em>Confined to:</em> the event loop.

@@ -10,12 +10,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tracks a producer's sequence numbers whose messages partition 0 has logged and forwarded, and whose outcome the
- * target partition has yet to decide. Such a sequence number is <em>open</em>.
+ * Tracks a producer's messages that are on their way from one partition to another. A publish to a partitioned queue
+ * may go to the shard of partition 0, which appends it to its Raft log and <em>forwards</em> the messages to their
+ * target partitions. The outcome, a confirm or a rejection, follows when the target has decided. Until then, a
+ * message's sequence number is <em>open</em>.
  *
- * <p>Open sequence numbers do not delay the outcomes of later ones, but their commands keep using credit and memory. An
- * outcome may get lost, so this class queries overdue ones. It uses SKIP_SEQUENCES for that, which carries no messages,
- * and only repeats the outcome of a sequence number that is already used. <em>Confined to:</em> one event loop.
+ * <p>Open sequence numbers do not delay the outcomes of later ones, but their commands keep using publish credit and
+ * memory. An outcome may get lost, so this class queries overdue ones. The query is a SKIP_SEQUENCES command: it
+ * carries no messages, and for a sequence number that is already used, the shard only reports the outcome again.
+ * <em>Confined to:</em> one event loop.
  */
 final class ForwardedSequences implements RetransmissionTimer.Requester {
     /** Two seconds. */
@@ -27,7 +30,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
     private final RetransmissionTimer timer;
     private final LongSortedSet open = new LongRBTreeSet();
 
-    /** The commands that the shard has responded to and that have open sequence numbers, by their first one. */
+    /** The commands that have a response but still have open sequence numbers, by their first sequence number. */
     private final TreeMap<Long, UnresolvedCommands.Entry> commands = new TreeMap<>();
 
     private long heapBytes;
@@ -62,16 +65,16 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
     }
 
     /**
-     * Records the shard's report that a message is still being forwarded. That may last for as long as its partition is
-     * unavailable.
+     * Records the shard's report that a message is still being forwarded, and resets the count of unanswered queries.
+     * Forwarding may last for as long as the target partition is unavailable.
      */
     void stillForwarding() {
         unansweredCount = 0;
     }
 
     /**
-     * Takes over a command to which the shard has responded completely. Returns the credit that this frees: the
-     * command's cost, or 0 if it has open sequence numbers.
+     * Takes over a command whose sequence numbers have all been confirmed, rejected or reported as forwarded. Returns
+     * the publish credit that this frees: all of the command's, or 0 if it has open sequence numbers.
      */
     long answered(UnresolvedCommands.Entry command) {
         if (!hasOpen(command)) {
@@ -96,7 +99,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
 
     /**
      * Records that a range of sequence numbers has its outcome, and passes the open ones to the visitor. Returns the
-     * cost of the commands that have no open sequence numbers left.
+     * publish credit of the commands that have no open sequence numbers left.
      */
     long resolve(long first, long last, RangeVisitor visitor) {
         long from = firstFrom(first);

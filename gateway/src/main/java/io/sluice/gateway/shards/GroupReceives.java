@@ -13,15 +13,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The open pull receives of one event loop in one queue group. The requests of one turn are sent to the shard as one
- * command.
+ * Batches the pending pull requests of one event loop for one queue group. The requests that are to be sent during one
+ * iteration of the event loop go to the shard together at its end: in one command, or in several if they exceed
+ * {@link #COMMAND_BYTES}.
  *
- * <p><em>Confined to:</em> one event loop.
+ * <p>A request is <em>open</em> from {@link #open} until {@link #finished}. {@link #start} passes it to the
+ * {@link QueueReceives} of its queue, which decides when it is sent. <em>Confined to:</em> one event loop.
  */
 final class GroupReceives {
     /**
-     * The size limit of a command. {@code log.maxEntryBytes} may be as low as 128 KB, and a single request needs at
-     * most about half of that.
+     * The size limit of a command, which leaves space for 1,000 requests without filters. It is below 128 KB, the
+     * lowest value of {@code log.maxEntryBytes}. A single request needs at most about half of that.
      */
     private static final int COMMAND_BYTES = 103_000;
 
@@ -35,6 +37,7 @@ final class GroupReceives {
     private final Backoff backoff = new Backoff();
     private final Set<PullReceive> open = new LinkedHashSet<>();
     private final Map<QueueReceives.Source, QueueReceives> queues = new HashMap<>();
+    /** The requests to send at the end of this iteration of the event loop. */
     private Set<PullReceive> gathered = new LinkedHashSet<>();
     private long openedCount;
 
@@ -63,6 +66,7 @@ final class GroupReceives {
         return open.contains(request);
     }
 
+    /** Returns whether no request is open. */
     boolean isIdle() {
         return open.isEmpty();
     }
@@ -100,6 +104,7 @@ final class GroupReceives {
         }
     }
 
+    /** Adds the request to the next command, which is sent at the end of this iteration of the event loop. */
     void send(PullReceive request) {
         if (gathered.isEmpty()) {
             all.turn().atEnd(this::flush);
@@ -136,7 +141,10 @@ final class GroupReceives {
         shards.send(route.shard(), shards.command(route, sender, new ReceiveCommand(requests)));
     }
 
-    /** Handles the refusal of a whole command. The events for a single request go to its {@link PullReceive}. */
+    /**
+     * Handles the refusal of a whole command. After {@code UNAVAILABLE}, the requests are retransmitted after a
+     * back-off; any other code fails all open requests. The events for a single request go to its {@link PullReceive}.
+     */
     private void on(ShardEvent event) {
         if (!(event instanceof ShardEvent.Failed failed)) {
             return;

@@ -2,7 +2,10 @@ package io.sluice.gateway.shards;
 
 import java.nio.ByteBuffer;
 
-/** Copies messages out of large read buffers, so that they do not retain much more memory than they are charged for. */
+/**
+ * Copies published messages out of large read buffers. A tenant's memory limit counts only the size of its messages,
+ * but a small slice would keep the whole read buffer on the heap.
+ */
 public final class MessageCopies {
     private static final int COPY_BELOW_SHARE = 4;
 

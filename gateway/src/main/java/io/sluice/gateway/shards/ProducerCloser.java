@@ -7,13 +7,17 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 
 /**
- * Retransmits the command that closes a producer until the shard responds. Otherwise the shard would keep the producer
- * for as long as this gateway runs.
+ * Retransmits the command that closes a producer until the shard responds, or until {@link #MAX_ATTEMPTS}
+ * retransmissions have timed out. If the command were lost, the shard would keep the producer for as long as this
+ * gateway runs.
  *
- * <p>It outlives the session. <em>Confined to:</em> one event loop.
+ * <p>The closer outlives the client's connection. <em>Confined to:</em> one event loop.
  */
 public final class ProducerCloser {
-    /** These attempts take over two minutes. A shard considers an unreachable gateway lost sooner than that. */
+    /**
+     * These retransmissions take over two minutes. A shard that cannot be reached for so long has already considered
+     * this gateway lost, and has closed its producers.
+     */
     private static final int MAX_ATTEMPTS = 20;
 
     private final BufferAccount publishes;
@@ -26,10 +30,10 @@ public final class ProducerCloser {
 
     /**
      * Sends the command that closes a producer. From now on, a new closer receives the shard's events for the
-     * producer's sender number.
+     * producer's {@linkplain Senders sender number}.
      *
-     * @param publishes the memory of the producer's publishes in flight. They precede the command, so the memory is
-     *     released at the response
+     * @param publishes accounts for the memory of the producer's publishes in flight. They reach the shard before the
+     *     close command, so their memory is released when the shard responds or the closer gives up
      */
     public static void takeOver(ShardLink shards, Route route, ShardCommand close, BufferAccount publishes) {
         ProducerCloser closer = new ProducerCloser(shards, route, close, publishes);

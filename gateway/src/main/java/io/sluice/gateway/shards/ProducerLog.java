@@ -19,20 +19,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one producer's publishes to the shard's log in the order of their sequence numbers, and reports their outcomes
- * to the client.
+ * The gateway's side of an idempotent producer: it sends the producer's publishes to the shard in the order of their
+ * sequence numbers, keeps each command until the shard has responded, and reports the <em>outcomes</em> (confirms and
+ * rejections) to the client. {@code ProducerSession} has one for each producer.
  *
- * <p>Each command is kept until its outcome is known. A command counts as lost if the shard responds with
- * {@code UNAVAILABLE}, or refuses a later command as out of sequence. Then all commands are retransmitted in order,
- * after a pause. A new leader gets them at once. If the shard does not respond at all, it is probed first (see
- * {@link #overdue}). The machine responds to a duplicate with the recorded outcome. After {@link #MAX_ATTEMPTS}
- * attempts without progress, the producer is closed, and the remaining outcomes stay unknown.
+ * <p>A command counts as lost if the shard responds with {@code UNAVAILABLE}, or refuses a later command as out of
+ * sequence. Then all kept commands are retransmitted in order after a back-off, as in go-back-N. A new leader gets them
+ * at once. If the shard does not respond at all, only the oldest command is retransmitted, as a <em>probe</em> (see
+ * {@link #overdue}). The shard stores no duplicate, and responds to it with the recorded outcome. After
+ * {@link #MAX_ATTEMPTS} back-offs or {@link #MAX_PROBES} probes without progress, the producer is closed, and the
+ * remaining outcomes stay unknown.
  *
- * <p>The shard responds to sequence numbers in order, but the outcomes of {@link ForwardedSequences} arrive later.
- * <em>Confined to:</em> one event loop.
+ * <p>A command uses two resources until it has its outcome. One is the producer's <em>publish credit</em>, its flow
+ * control window; the amount is the command's <em>cost</em>. The other is memory, which is counted in a
+ * {@link BufferAccount}.
+ *
+ * <p>The shard responds to sequence numbers in order. For a message that it passes on to another partition, the outcome
+ * follows later; see {@link ForwardedSequences}. <em>Confined to:</em> one event loop.
  */
 public final class ProducerLog {
-    /** These attempts take about eight seconds. */
+    /** The back-offs before this many retransmissions add up to 9.6 s. */
     static final int MAX_ATTEMPTS = 14;
 
     private static final int SHARD_RETRY_MS = 250;
@@ -52,6 +58,7 @@ public final class ProducerLog {
     private final Backoff backoff = new Backoff();
     private final BufferAccount memory;
     private long chargedBytes;
+    /** The sequence number that the next publish or skip uses. It goes back when the client retransmits. */
     private long nextSequence;
     /** The highest sequence number that is used, or that a command in flight will use. */
     private long lastSequence;
@@ -65,9 +72,11 @@ public final class ProducerLog {
     private @Nullable PendingSkip skip;
 
     /**
-     * The maximum number of messages in a command, after the shard has accepted only a part of one because of its
-     * selectors; otherwise 0. While it is set, commands are cut into <em>pieces</em> and sent one at a time, because
-     * the shard would log and refuse all commands that follow a partly accepted one.
+     * The maximum number of messages in a command, or 0 for no limit. It is set when the shard has accepted only the
+     * first messages of a command, because evaluating selectors for them used up the command's work budget.
+     *
+     * <p>While it is set, commands are cut into <em>pieces</em>, and only one piece is in flight. Any command in flight
+     * behind a partly accepted one would take space in the Raft log, only to be refused as out of sequence.
      */
     private long pieceCount;
 
@@ -106,7 +115,8 @@ public final class ProducerLog {
     public record Opened(Route route, long sender, ClientProducer.Listener client, int epoch, long lastSequence) {}
 
     /**
-     * Consecutive publishes that the gateway has refused with the same error code. One SKIP_SEQUENCES covers them all.
+     * Consecutive publishes that the gateway has refused with the same error code. One SKIP_SEQUENCES command uses up
+     * the sequence numbers of all of them.
      */
     private record PendingSkip(long first, long last, long cost, Refusal refusal) {}
 
@@ -130,8 +140,9 @@ public final class ProducerLog {
      * Returns whether a publish may begin at this sequence number, and continues from there if so.
      *
      * <p>While no command is in flight, a publish may begin at an earlier sequence number. The client then retransmits
-     * the messages whose outcome it lacks, and the machine responds to duplicates with the recorded outcome. The client
-     * may omit messages between them, because forwarded messages get their outcomes after later ones.
+     * the messages whose outcome it lacks, and the shard responds to duplicates with the recorded outcome. Such a
+     * client may also jump ahead among the used numbers: a forwarded message gets its outcome after later messages, so
+     * the missing outcomes need not be consecutive.
      */
     public boolean tryStartAt(long firstSequence) {
         if (isIdle() && firstSequence >= 1 && firstSequence <= lastSequence + 1) {
@@ -158,7 +169,7 @@ public final class ProducerLog {
     }
 
     /**
-     * Sends a batch to the log, with the next sequence numbers.
+     * Sends a batch to the shard, with the next sequence numbers.
      *
      * @param partitionZeroOnly see {@link ShardCommand#PARTITION_ZERO_ONLY}
      * @param early see {@link ShardCommand#EARLY_CONFIRM}
@@ -238,8 +249,8 @@ public final class ProducerLog {
     }
 
     /**
-     * Handles the shard's report that it forwards these messages, whose outcomes will arrive later. Returns the credit
-     * that this frees.
+     * Handles the shard's report that it is passing these messages on to other partitions, so that their outcomes will
+     * arrive later. Returns the publish credit that this frees.
      */
     public long forwarding(long first, long reportedLast) {
         forwarded.stillForwarding();
@@ -252,7 +263,7 @@ public final class ProducerLog {
         return progress(last);
     }
 
-    /** Handles the shard's confirm of a range of sequence numbers. Returns the credit that this frees. */
+    /** Handles the shard's confirm of a range of sequence numbers. Returns the publish credit that this frees. */
     public long confirmed(long first, long last, long firstOffset) {
         long cost = forwarded.resolve(first, last, this::confirm);
         charge();
@@ -284,7 +295,7 @@ public final class ProducerLog {
         }
     }
 
-    /** Handles the shard's rejection of a range of sequence numbers. Returns the credit that this frees. */
+    /** Handles the shard's rejection of a range of sequence numbers. Returns the publish credit that this frees. */
     public long rejected(ShardEvent.Rejected event) {
         long cost = 0;
         if (event.code().usesSequence()) {
@@ -312,7 +323,7 @@ public final class ProducerLog {
         if (continuesInPieces(event)) {
             return 0;
         }
-        // Sequence numbers are contiguous here, so only a lost command can cause a gap at the machine.
+        // The gateway sends contiguous sequence numbers, so a gap at the shard means that a command was lost.
         if (!event.code().usesSequence() || missing(event.firstSequence())) {
             lost();
             return 0;
@@ -337,8 +348,9 @@ public final class ProducerLog {
     }
 
     /**
-     * Sends the next piece once the previous one has its outcome. Pieces grow while the shard accepts them whole. Above
-     * {@link #MAX_PIECE_COUNT}, commands are sent whole and without waiting again.
+     * Sends the next piece once the previous one has its outcome. Each piece that the shard accepts completely raises
+     * the size limit by about a quarter. When the limit exceeds {@link #MAX_PIECE_COUNT}, cutting ends, and all kept
+     * commands are sent at once.
      */
     private void sendNextPiece() {
         if (pausing || unresolved.isEmpty() || unresolved.resolvedSequence() < pieceLast) {
@@ -384,7 +396,7 @@ public final class ProducerLog {
         return gap;
     }
 
-    /** Records the shard's responses up to this sequence number. Returns the credit that this frees. */
+    /** Records the shard's responses up to this sequence number. Returns the publish credit that this frees. */
     private long progress(long last) {
         backoff.succeeded();
         timer.answered();
@@ -402,6 +414,7 @@ public final class ProducerLog {
         return cost;
     }
 
+    /** Updates the memory account to the size of the commands that are kept now. */
     private void charge() {
         long change = unresolved.heapBytes() + forwarded.heapBytes() - chargedBytes;
         chargedBytes += change;
@@ -467,7 +480,8 @@ public final class ProducerLog {
     }
 
     /**
-     * Retransmits all commands. Those that the previous leader did not log are lost, and its last events may be too.
+     * Retransmits all commands. Those that the previous leader had not appended to the Raft log are lost, and its last
+     * responses may be lost too.
      */
     public void leaderChanged() {
         resend();
@@ -479,8 +493,8 @@ public final class ProducerLog {
     }
 
     /**
-     * Moves the charge for the commands in flight into a separate account, and returns it. They stay charged until the
-     * log has accepted or refused them.
+     * Moves the memory of the commands in flight into a separate account, and returns that account. The commands may
+     * outlive the closed producer, and must count towards the tenant's memory until the shard has responded.
      */
     public BufferAccount handOver() {
         long bytes = chargedBytes;
@@ -488,7 +502,10 @@ public final class ProducerLog {
         return memory.split(bytes);
     }
 
-    /** Sends the pending skip to the shard, and the collected confirms to the client. Call it at the end of a turn. */
+    /**
+     * Sends the pending SKIP_SEQUENCES to the shard, and the collected confirms to the client. Call it at the end of an
+     * iteration of the event loop.
+     */
     public void flush() {
         sendSkip();
         sendConfirms();

@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts a PUBLISH that is not atomic into smaller commands, for a shard that has accepted only a part of it. */
+/**
+ * Cuts a PUBLISH command that is not atomic into smaller commands. When a shard has accepted only the first messages of
+ * a command, {@link ProducerLog} sends the rest in such pieces.
+ */
 final class PublishPieces {
     private PublishPieces() {}
 

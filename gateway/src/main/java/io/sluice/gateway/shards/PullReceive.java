@@ -13,20 +13,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pull receive, from its opening until the shard has responded. If the client cancels it first, the request is sent
- * again for zero messages, and the shard requeues the messages that it has delivered for it.
+ * One pull request for messages, like a Kafka fetch or an SQS long poll. It sends the request to the shard, retransmits
+ * it if the response is overdue, collects the delivered messages, and passes them to its {@link Client}. The messages
+ * are then <em>leased</em>: the shard requeues them unless they are settled in time.
+ *
+ * <p>To cancel a request that has been sent, it is sent again with a maximum of zero messages. The shard then requeues
+ * the messages that it has delivered for it.
  *
  * <p><em>Invariants:</em> the client gets at most one outcome. <em>Confined to:</em> one event loop.
  */
 public final class PullReceive implements RetransmissionTimer.Requester {
     private static final int OVERDUE_SWEEPS = 4;
-    /** The number of retransmissions after the end of the request's wait. They take some seconds in all. */
+    /** The number of retransmissions after the request's wait time, before the client is refused. They take 8 s. */
     private static final int MAX_REPEATS = 5;
 
     private final GroupReceives group;
     private final ReceiveRequest parameters;
     private final long order;
-    /** The client that gets {@link Client#ended}; null if the request is counted. */
+    /** The client that gets {@link Client#ended}; null if {@link Client#isCounted} is true. */
     private final @Nullable Client uncounted;
 
     private final long untilNs;
@@ -35,8 +39,8 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     private @Nullable Client client;
     private @Nullable Received response;
     /**
-     * The sender number, or 0 until the request is sent. It is assigned that late because the shard treats a number
-     * below the last one as an old request.
+     * The request's {@linkplain Senders sender number}, or 0 until it is sent. The shard treats a number below the last
+     * one that it has seen as an old request, so numbers must be assigned in the order of sending.
      */
     private long number;
 
@@ -45,8 +49,9 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     private boolean repeated;
     private int repeats;
     /**
-     * Whether the next response may have waited in a frozen node until its leases expired. The request is then
-     * retransmitted, because the shard does not repeat an expired response.
+     * Whether the next response may be stale: if a node was paused, the leases of the messages may have expired before
+     * the response arrived. Such a response is ignored and the request is retransmitted, because the shard sends the
+     * response again only if the leases are still valid.
      */
     private boolean doubted;
 
@@ -69,15 +74,16 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     /** Receives the outcome of a pull receive. */
     public interface Client {
         /**
-         * Receives the messages in ascending order of tags. The list is empty if the wait timed out.
+         * Receives the messages in ascending order of delivery tags. The list is empty if the wait timed out.
          *
-         * @return false if the client cannot accept the messages. They are then requeued without a failure
+         * @return false if the client cannot accept the messages. They are then requeued, and that does not count as a
+         *     failed delivery
          */
         boolean received(List<Delivered> messages, Received response);
 
         void refused(Refusal refusal);
 
-        /** Called when a request that is not counted has ended at the shard, also after a cancel. */
+        /** Called when the request has ended, also after a cancel, but only if {@link #isCounted} is false. */
         default void ended() {}
 
         /**
@@ -89,7 +95,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         }
     }
 
-    /** @param order ascends among the requests of the group */
+    /** @param order a number that rises with each request that is opened in the queue group */
     PullReceive(GroupReceives group, ReceiveRequest parameters, Client client, long order) {
         this.order = order;
         this.group = group;
@@ -121,7 +127,10 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         return OVERDUE_SWEEPS + leftMs() / RetransmissionQueue.SWEEP_MS;
     }
 
-    /** Sends the request to the shard, or parks it. Until this call, the client waits as it would at an empty queue. */
+    /**
+     * Sends the request to the shard, unless {@link QueueReceives} parks it in the gateway. If this method is never
+     * called, the request ends without messages after its wait time.
+     */
     public void start() {
         if (group.isOpen(this)) {
             group.start(this);
@@ -196,7 +205,8 @@ public final class PullReceive implements RetransmissionTimer.Requester {
             response = client == null ? null : received;
             complete();
         } else if (client != null && repeated) {
-            // The shard treats a retransmitted request as already served if a later request arrived before it.
+            // The empty response may be false: the shard treats a retransmitted request as already served if a later
+            // request arrived before it. So the request is sent again under a new number.
             renew();
         } else {
             completeEmpty();

@@ -8,12 +8,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the pull receives of one event loop, groups them by queue group, and limits their number for each tenant.
+ * Creates the pull requests ({@link PullReceive}) of one event loop, and limits how many each tenant has pending. It
+ * has a {@link GroupReceives} for each queue group with pending requests, which batches them into commands.
  * <em>Confined to:</em> one event loop.
  */
 public final class PullReceives {
     /**
-     * The maximum number of one tenant's open requests. A cancelled request counts until the shard has confirmed that.
+     * The maximum number of one tenant's pending requests on this event loop. A cancelled request counts until the
+     * shard has confirmed the cancellation.
      */
     public static final int MAX_OF_TENANT = 20_000;
 
@@ -25,8 +27,9 @@ public final class PullReceives {
     private final Long2ObjectOpenHashMap<GroupReceives> groups = new Long2ObjectOpenHashMap<>();
     private final Long2IntOpenHashMap counts = new Long2IntOpenHashMap();
     /**
-     * The idle queues whose last request has just ended. Clients that began together also time out and poll again
-     * together, which leaves their queue without a request for a moment.
+     * The idle queues whose last request has just ended. A queue is <em>idle</em> if its requests have found no message
+     * for a second. Clients that began together also time out and poll again together, which leaves their queue without
+     * a request for a moment. Without this set, the queue would then no longer count as idle.
      */
     private final Set<QueueReceives.Source> recentlyIdle = new HashSet<>();
 
@@ -74,7 +77,7 @@ public final class PullReceives {
                 && (recentlyIdle.contains(source) || group != null && group.isQueueIdle(source));
     }
 
-    /** Returns how many counted requests of the tenant are open. */
+    /** Returns how many of the tenant's pending requests count towards {@link #MAX_OF_TENANT}. */
     public int count(long tenantId) {
         return counts.get(tenantId);
     }

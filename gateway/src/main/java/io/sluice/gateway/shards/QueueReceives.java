@@ -8,8 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The pull receives of one event loop in one queue. While the queue is idle, only a few of them wait in its shard. The
- * others are <em>parked</em>: they wait in the gateway, and add nothing to the log.
+ * Decides which of one event loop's pull requests for one queue are sent to the shard. Each request that is sent is
+ * appended to the Raft log, so many long polls of an empty queue would cause many useless writes. While the queue is
+ * idle, only a few requests wait in the shard. The others are <em>parked</em>: they wait in the gateway until a sent
+ * request ends, or until their own wait time is over.
  *
  * <p><em>Invariants:</em> while a request is parked, at least {@link #SENT_WHILE_IDLE} others wait in the shard, so a
  * new message is noticed at once. <em>Confined to:</em> one event loop.
@@ -77,7 +79,8 @@ final class QueueReceives {
             parked.remove(request);
         } else if (served) {
             activeNs = timers.nowNs();
-            // There may be more messages. Each response sends several requests, so a few rounds reach all parked ones.
+            // There may be more messages. Each response with messages unparks several requests, so a few rounds reach
+            // all parked ones.
             for (int i = 0; i < SENT_WHILE_IDLE && !parked.isEmpty(); i++) {
                 send(parked.pollFirst());
             }

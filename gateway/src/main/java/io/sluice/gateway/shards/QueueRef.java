@@ -5,9 +5,10 @@ import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.RefusalCause;
 
 /**
- * Identifies a queue, or one partition of it, by its stored names, its ids and its shard.
+ * Identifies a queue, or one partition of it, by its names, its ids and its shard. A partition above 0 is stored in a
+ * queue group of its own, such as {@code orders~3}, so the group's name determines the partition.
  *
- * @param whole whether the client used the queue's plain name, so that this reference stands for all partitions
+ * @param whole whether the client named the queue without a partition, so that this reference stands for all partitions
  */
 public record QueueRef(String group, String queue, int shard, long groupId, long queueId, boolean whole) {
     public QueueRef(String group, String queue, int shard, long groupId, long queueId) {

@@ -10,11 +10,13 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one SETTLE_RECEIPTS command, retransmits it until the shard responds, and reports the outcome of each
- * settlement. <em>Confined to:</em> one event loop.
+ * Sends one batch of acks and nacks of pulled messages for {@link ReceiptSettles}, as a SETTLE_RECEIPTS command. It
+ * retransmits the command until the shard responds, and reports the outcome of each settlement. After
+ * {@link #MAX_REPEATS} retransmissions have timed out, it reports the outcomes as unknown. <em>Confined to:</em> one
+ * event loop.
  */
 final class ReceiptBatch {
-    /** These retransmissions take about a quarter of a minute in all. */
+    /** The last of these retransmissions is sent after about 15 s, and times out 8 s later. */
     private static final int MAX_REPEATS = 4;
 
     private final List<ReceiptSettles.Waiting> settlements;

@@ -11,11 +11,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches the settlements of pulled messages for all clients of one event loop. The settlements of one turn for one
- * queue group are sent to the shard as one command. <em>Confined to:</em> one event loop.
+ * Batches the settlements (acks and nacks) of pulled messages for all clients of one event loop. A client names such a
+ * message by its <em>receipt</em>, like a receipt handle of SQS. At the end of each iteration of the event loop, each
+ * queue group's settlements are sent to its shard, in commands of up to {@link #MAX_IN_COMMAND}. <em>Confined to:</em>
+ * one event loop.
  */
 public final class ReceiptSettles {
-    /** The maximum number of one tenant's settlements without an outcome. */
+    /** The limit for one tenant's settlements in flight. One call may exceed it if nothing else is in flight. */
     private static final int MAX_OF_TENANT = 20_000;
 
     private static final int MAX_IN_COMMAND = 2_000;
@@ -57,10 +59,10 @@ public final class ReceiptSettles {
     }
 
     /**
-     * Sends a settlement at the end of the turn.
+     * Sends a settlement at the end of this iteration of the event loop.
      *
-     * @param outcome receives whether the message was still checked out under its receipt, or null if the shard does
-     *     not respond
+     * @param outcome receives true if the receipt was still valid and the message is now settled, false if it was not,
+     *     or null if the shard does not respond
      */
     public void settle(Route route, Settlement settlement, Consumer<@Nullable Boolean> outcome) {
         if (gathered.isEmpty()) {

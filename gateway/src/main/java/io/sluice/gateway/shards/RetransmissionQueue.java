@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link RetransmissionTimer}s of one event loop that wait for a response. A periodic <em>sweep</em> advances all
- * of them by one step. <em>Confined to:</em> one event loop.
+ * Drives the {@link RetransmissionTimer}s of one event loop that wait for a response from a shard. Every
+ * {@link #SWEEP_MS}, a <em>sweep</em> advances all of them. When a shard has a new leader, or a queue group has moved,
+ * the affected commands are retransmitted without waiting for their timers. <em>Confined to:</em> one event loop.
  */
 public final class RetransmissionQueue {
     private static final Logger LOG = LoggerFactory.getLogger(RetransmissionQueue.class);

@@ -1,10 +1,11 @@
 package io.sluice.gateway.shards;
 
 /**
- * Makes one requester retransmit its commands while the shard does not respond. The pause doubles each time.
+ * Makes one {@link Requester} retransmit its commands while the shard does not respond. The timeout doubles each time,
+ * up to 8 s.
  *
- * <p>It counts the sweeps of {@link RetransmissionQueue} instead of reading a clock, so a request on the message path
- * only sets a flag. <em>Confined to:</em> one event loop.
+ * <p>Time is measured in <em>sweeps</em>, the calls that {@link RetransmissionQueue} makes every 250 ms. So sending a
+ * command or receiving a response only sets a flag, and reads no clock. <em>Confined to:</em> one event loop.
  */
 public final class RetransmissionTimer {
     private static final int MAX_SWEEPS = 32;

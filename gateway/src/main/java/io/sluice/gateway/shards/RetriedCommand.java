@@ -4,11 +4,11 @@ import io.sluice.queuegroups.api.ShardCommand;
 import java.util.OptionalLong;
 
 /**
- * Sends one command until its shard responds. It retransmits the command when the response is overdue, and to each new
- * leader.
+ * Sends one idempotent command to a shard, and retransmits it until the shard responds. It retransmits when the
+ * response is overdue, first after about a second, and also to each new leader.
  *
- * <p>Its owner receives the events for the command's sender number, and calls {@link #end} at the response. The command
- * must be idempotent. <em>Confined to:</em> one event loop.
+ * <p>This class does not read the response. Its owner registers with {@link Senders} to receive the shard's events for
+ * the command, and calls {@link #end} at the response. <em>Confined to:</em> one event loop.
  */
 final class RetriedCommand implements RetransmissionTimer.Requester {
     private static final int OVERDUE_SWEEPS = 4;
@@ -23,8 +23,10 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
     private boolean ended;
 
     /**
-     * @param unanswered runs when the response is still overdue after {@code maxRepeats} retransmissions; it must call
-     *     {@link #end}
+     * @param maxRepeats the maximum number of retransmissions for an overdue response. Retransmissions to a new leader
+     *     or after a temporary refusal do not count
+     * @param unanswered runs when the response is still overdue after these retransmissions, or as
+     *     {@link #repeatOnlyFor} describes; it must call {@link #end}
      */
     RetriedCommand(ShardLink shards, Route route, ShardCommand command, int maxRepeats, Runnable unanswered) {
         this.shards = shards;
@@ -47,7 +49,7 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
         });
     }
 
-    /** Stops the retransmissions, and releases the command's sender number. */
+    /** Stops the retransmissions, and unregisters the owner from {@link Senders}. */
     void end() {
         if (!ended) {
             ended = true;
@@ -56,8 +58,8 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
     }
 
     /**
-     * Limits retransmissions to this time from now. Afterwards a response is still awaited, but a temporary refusal or
-     * a new leader ends the command as unanswered.
+     * Allows retransmissions only for this time from now. Afterwards a response is still awaited, but a temporary
+     * refusal or a new leader gives up the command, and runs {@code unanswered}.
      */
     void repeatOnlyFor(long ms) {
         deadlineNs = OptionalLong.of(shards.timers().nowNs() + ms * 1_000_000);

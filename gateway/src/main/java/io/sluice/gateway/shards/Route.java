@@ -25,8 +25,8 @@ public final class Route {
     }
 
     /**
-     * Returns the name of one of the group's queues, or null. An id never changes its name, so the names are reloaded
-     * from the view only for an unknown id.
+     * Returns the name of one of the group's queues, or null. A queue id always keeps its name, so the cached names are
+     * reloaded from the view only for an unknown id.
      */
     // The directory replaces the view with each change, so the same object means nothing changed.
     @SuppressWarnings("ReferenceEquality")

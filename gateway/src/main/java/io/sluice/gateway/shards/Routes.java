@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Route}s to the queue groups that one event loop's clients use or have used. It updates them from the
- * tenant directory.
+ * One event loop's cache of which shard stores each queue group that its clients use or have used. It updates these
+ * {@link Route}s when the tenant directory, this node's copy of the cluster's metadata, changes.
  *
  * <p>A route outlives sessions, because the last commands of an ended session may still have to reach the group.
  * <em>Confined to:</em> one event loop.

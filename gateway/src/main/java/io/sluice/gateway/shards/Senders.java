@@ -10,8 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns sender numbers to the producers, consumers and requests of one event loop, and dispatches the shards' events
- * by these numbers. A number is not reused until the node restarts.
+ * Dispatches the shards' events to the producers, consumers and requests of one event loop. Each of these
+ * <em>senders</em> registers here and gets a <em>sender number</em>, which works like a correlation id: its commands
+ * carry the number, and the shard's events for it carry the same number. A number is not reused until the node
+ * restarts.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -57,7 +59,8 @@ public final class Senders {
     }
 
     /**
-     * Registers a connection that receives replies, under a number that cannot be guessed.
+     * Registers a connection that receives direct replies from other clients, as with RabbitMQ's direct reply-to.
+     * Returns its number, which cannot be guessed.
      *
      * @param receiver receives each reply, and returns false if it has no memory for it
      */

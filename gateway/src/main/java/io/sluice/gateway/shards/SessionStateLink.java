@@ -19,12 +19,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gateway's side of one session state. It claims the session state, sends its changes to the log in order, and
- * finally gives up the claim.
+ * One connection's access to a <em>session state</em>: the key-value entries that a shard stores under a client id,
+ * such as an MQTT session or the offsets of a Kafka consumer group. The connection first <em>claims</em> the session
+ * state, which makes it the only writer. This class sends the claim, then the changes in order, and finally gives up
+ * the claim. A claim may carry a <em>will</em>, a message that the shard publishes if the connection is lost.
  *
- * <p><em>Invariants:</em> one change is in flight at a time, and the changes that wait for it are merged. Once the
- * claim has been sent, the shard is eventually notified that the connection has left, whatever happens. <em>Confined
- * to:</em> one event loop.
+ * <p><em>Invariants:</em> one change is in flight at a time, and the changes that wait for it are merged where
+ * possible. Once the claim has been sent, the shard is eventually notified that the connection has left, whatever
+ * happens. <em>Confined to:</em> one event loop.
  */
 public final class SessionStateLink implements ConsumerProbe.Target {
     private final ShardLink shards;
@@ -56,8 +58,8 @@ public final class SessionStateLink implements ConsumerProbe.Target {
     }
 
     /**
-     * Returns the number by which commands name the session state; 0 before the claim succeeds, and once it is given
-     * up.
+     * Returns the {@linkplain Senders sender number} by which commands name the session state; 0 before the claim
+     * succeeds, and once it is given up.
      */
     public long sender() {
         return claimed && !leaving ? sender : 0;
@@ -72,7 +74,8 @@ public final class SessionStateLink implements ConsumerProbe.Target {
             claiming = ShardCall.start(shards, route, claim, ShardCall.HALF_A_MINUTE, this::answered);
             sender = claiming.sender();
             if (claim.willCount() > 0) {
-                // A shard that considers this gateway lost has published the will. A later repeat would store it again.
+                // After this time, the shard may have considered this gateway lost and published the will. A later
+                // retransmission would store the will again.
                 claiming.repeatOnlyFor(shards.gatewayLostMs());
             }
         }
@@ -166,8 +169,8 @@ public final class SessionStateLink implements ConsumerProbe.Target {
         boolean leave = false;
         long expiryMs = ChangePresence.SAME_EXPIRY;
         long bytes = 0;
-        // New filters may be refused for lack of capacity. So they are not merged with other changes, such as the steps
-        // of QoS 2, which would be refused with them.
+        // New MQTT topic filters may be refused for lack of capacity. So they are not merged with other changes, such
+        // as the progress of QoS 2 messages, which would be refused with them.
         boolean subscribes = SessionEntries.subscribes(waiting.element().change.state());
         while (!waiting.isEmpty()
                 && SessionEntries.subscribes(waiting.element().change.state()) == subscribes

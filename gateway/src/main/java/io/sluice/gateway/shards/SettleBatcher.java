@@ -12,15 +12,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches a consumer's settlements into one SETTLE command for each turn, and keeps each command until the shard has
- * applied it.
+ * Batches one consumer's settlements (acks and nacks) into SETTLE commands, and keeps each command for retransmission
+ * until the shard has applied it. Usually one command carries all settlements of an event loop iteration. While
+ * {@link #MAX_IN_FLIGHT} commands are in flight, further settlements are collected. Their memory is limited, because a
+ * client can settle only messages that were delivered to it.
  *
- * <p>A <em>frame</em> is one ACK or NACK of the client. Each consumer's frames are numbered from 1, and a SETTLE covers
- * one or more of them. While {@link #MAX_IN_FLIGHT} commands are in flight, further settlements are collected. So the
- * memory is limited by the number of checked-out messages.
+ * <p>A <em>frame</em> is one ACK or NACK of the client. Each consumer's frames are numbered from 1, and a SETTLE
+ * contains one or more of them. A <em>run</em> is a series of adjacent messages that the shard stores and delivers as
+ * one.
  *
  * <p>Other tenants wait while the shard applies a SETTLE, which takes a few microseconds for each run. So a SETTLE ends
- * at the first frame with which it covers about {@link #MAX_RUNS} runs. That number is estimated from the length of the
+ * with the frame that brings it to about {@link #MAX_RUNS} runs. That number is estimated from the length of the
  * recently delivered runs, so a client can exceed it. <em>Confined to:</em> one event loop.
  */
 public final class SettleBatcher {
@@ -38,8 +40,8 @@ public final class SettleBatcher {
         void send(ShardCommand command);
 
         /**
-         * Returns whether acks may wait to share a log write with other commands, while this many acks of the consumer
-         * are not applied yet.
+         * Returns whether acks may wait to share a Raft log write with other commands, while this many acks of the
+         * consumer are not applied yet.
          */
         boolean mayWait(long unappliedAcks);
     }
@@ -149,7 +151,7 @@ public final class SettleBatcher {
         gatheredTags += lastTag - firstTag + 1;
         openTags += lastTag - firstTag + 1;
         int lastIndex = gathered.size() - 1;
-        // The machine takes one message for each timeout.
+        // Timeouts are not merged into ranges, because the shard requeues only one message for each timeout.
         if (lastIndex >= 0 && !reason.isTimeout()) {
             Settlement before = gathered.get(lastIndex);
             if (before.outcome() == outcome
@@ -164,7 +166,10 @@ public final class SettleBatcher {
         gatheredCount++;
     }
 
-    /** Adds to the current frame the tags that a merged consumer's client was sent; see {@link SettleCommand#sent}. */
+    /**
+     * Adds to the current frame a report of which tags the client was sent. Only a consumer of several partitions needs
+     * it; see {@link SettleCommand#sent}.
+     */
     public void addSent(List<ClientTags> sent) {
         if (gatheredSent != null && gatheredSent.isEmpty() != sent.isEmpty()) {
             // An empty list reports progress, so it cannot share a command with tags.
@@ -236,7 +241,7 @@ public final class SettleBatcher {
         return progressed;
     }
 
-    /** Retransmits the commands that have no response. The machine ignores those that it has already applied. */
+    /** Retransmits the commands that have no response. The shard ignores those that it has already applied. */
     public void resend() {
         pending.forEach(each -> target.send(each.command));
     }

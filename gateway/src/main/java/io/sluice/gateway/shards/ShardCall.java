@@ -7,15 +7,16 @@ import io.sluice.queuegroups.api.command.Payload;
 import java.util.function.Consumer;
 
 /**
- * Sends one command, and passes its single response to a callback. The command is retransmitted while the shard is
- * unavailable or does not respond, so it must be idempotent.
+ * A request-response call to a shard: it sends one command, and passes the single response to a callback. The command
+ * is retransmitted while the shard is unavailable or does not respond, so it must be idempotent.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 public final class ShardCall {
-    /** A number of retransmissions that takes half a minute. */
+    /** The value of {@code maxRepeats} with which a call times out after about half a minute. */
     public static final int HALF_A_MINUTE = 5;
 
+    /** The value of {@code maxRepeats} with which a call never times out. */
     public static final int UNTIL_ANSWERED = Integer.MAX_VALUE;
 
     private final ShardCommand command;
@@ -26,8 +27,9 @@ public final class ShardCall {
     /**
      * Sends the command.
      *
-     * @param response is called once. After the last retransmission, it receives a {@code Failed} with
-     *     {@code UNAVAILABLE}
+     * @param maxRepeats the maximum number of retransmissions for an overdue response
+     * @param response is called once, unless the call is cancelled. If the call times out, it receives a {@code Failed}
+     *     with {@code UNAVAILABLE}
      */
     public static ShardCall start(
             ShardLink shards, Route route, Payload payload, int maxRepeats, Consumer<ShardEvent> response) {
@@ -46,7 +48,7 @@ public final class ShardCall {
         return command.sender();
     }
 
-    /** See {@link RetriedCommand#repeatOnlyFor}. */
+    /** Allows retransmissions only for this time from now; see {@link RetriedCommand#repeatOnlyFor}. */
     void repeatOnlyFor(long ms) {
         request.repeatOnlyFor(ms);
     }

@@ -20,8 +20,9 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Connects one event loop to the shards. It sends commands, dispatches events to their producers and consumers, and
- * retransmits commands that get no response.
+ * Connects one event loop of the gateway to the shards, the Raft groups that store the queues. Producers and consumers
+ * send <em>commands</em> through it. The shards respond with <em>events</em>, such as confirms and deliveries, which
+ * {@link Senders} dispatches. It also runs the timers that retransmit commands without a response.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -89,8 +90,8 @@ public final class ShardLink {
     }
 
     /**
-     * Sends a reply to a connection on any event loop. Returns false if too many replies to that event loop are in
-     * flight.
+     * Sends a client's direct reply to the requesting connection, which may be on any event loop of any node. Returns
+     * false if too many replies to that event loop are in flight.
      */
     public boolean reply(long toOrigin, long tenantId, ShardEvent.Delivered reply, Consumer<ReplyOutcome> ended) {
         if (toOrigin != origin().pack()) {
@@ -100,7 +101,7 @@ public final class ShardLink {
         return true;
     }
 
-    /** Builds the command from a sender of this event loop to a queue group. */
+    /** Builds a command to a queue group, from the producer, consumer or request with this sender number. */
     public ShardCommand command(Route route, long sender, Payload payload) {
         return payload.from(route.tenantId, route.groupId, origin().pack(), sender);
     }
@@ -118,11 +119,12 @@ public final class ShardLink {
         routes.changed(change);
     }
 
+    /** Returns the shard's latest report on how its tenants compete for its Raft log. */
     public Sharing sharing(int shard) {
         return sharing.getOrDefault(shard, Sharing.UNKNOWN);
     }
 
-    /** Returns the origin by which commands identify this event loop. */
+    /** Returns the id of this event loop in commands: its node, the node's current start, and its index. */
     public Origin origin() {
         return port.origin();
     }
@@ -138,7 +140,10 @@ public final class ShardLink {
         return router.gatewayLostMs();
     }
 
-    /** Returns a number that changes whenever the shard may have considered this gateway lost. */
+    /**
+     * Returns a number that changes whenever the shard may have considered this gateway lost, and so may have closed
+     * its producers.
+     */
     public int lapseCount(int shard) {
         return lapses.count(shard);
     }

@@ -1,12 +1,13 @@
 package io.sluice.gateway.shards;
 
 /**
- * Detects that a queue group's shard has stopped responding, so that a request to all partitions need not wait for it.
+ * Detects that a queue group's shard has stopped responding. A client request that concerns all partitions of a queue,
+ * such as a pull, can then skip that shard's partition instead of waiting for it. Each {@link Route} has one.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 public final class ShardSilence {
-    /** How long a request to all partitions waits for one of them. */
+    /** How long a client request that concerns all partitions waits for a single partition. */
     public static final int PATIENCE_MS = 2_000;
 
     private int openCount;
@@ -25,7 +26,9 @@ public final class ShardSilence {
         sinceNs = nowNs;
     }
 
-    /** Returns whether requests are open, and none has ended for {@link #PATIENCE_MS}. */
+    /**
+     * Returns whether the shard counts as silent: requests are pending, and none has ended for {@link #PATIENCE_MS}.
+     */
     public boolean lasts(long nowNs) {
         return openCount > 0 && nowNs - sinceNs >= PATIENCE_MS * 1_000_000L;
     }

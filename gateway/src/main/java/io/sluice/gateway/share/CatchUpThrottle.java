@@ -3,18 +3,19 @@ package io.sluice.gateway.share;
 import java.util.function.DoubleSupplier;
 
 /**
- * Spaces the reads of the links that catch up with their sources, while light tenants wait for the node's cores. Many
- * readers can saturate a node together although each is within its rates, so all links of an event loop share one
- * schedule. <em>Confined to:</em> one event loop.
+ * Slows down the links that are far behind their sources, while the node's CPUs are contended. A <em>link</em> copies
+ * another tenant's stream into a queue. Many links can saturate a node together although each is within its tenant's
+ * rate limits, and would then delay tenants with little traffic. So all links of an event loop share one schedule of
+ * reads. <em>Confined to:</em> one event loop.
  */
 final class CatchUpThrottle {
-    /** It is well below the time after which a silent link counts as stalled. */
+    /** The longest delay of a read. It is well below the time after which a {@link StallClock} reports a stall. */
     static final long MAX_WAIT_MS = 10_000;
 
-    /** At the contention level 1, the links read so much in a millisecond. A higher level divides it. */
+    /** The combined read rate of the links at contention level 1. At a higher level, it is divided by the level. */
     static final int BYTES_PER_MILLISECOND = 128 << 10;
 
-    /** A smaller read does not show that its link is far behind. */
+    /** A smaller read is not throttled, because it does not show that its link is far behind. */
     static final int MIN_READ_BYTES = 16 << 10;
 
     private final DoubleSupplier contentionLevel;
@@ -24,12 +25,12 @@ final class CatchUpThrottle {
         this.contentionLevel = contentionLevel;
     }
 
-    /** Returns whether links must wait for their turns now. */
+    /** Returns whether the CPUs are so contended that reads are throttled. */
     boolean areNeeded() {
         return contentionLevel.getAsDouble() >= 1;
     }
 
-    /** Returns the time from which a link that is behind may read again, after it has read so many bytes. */
+    /** Records a read of this size by a link that is behind, and returns the time at which it may read again. */
     long nextReadMs(long nowMs, long readBytes) {
         double level = contentionLevel.getAsDouble();
         if (level < 1) {

@@ -12,9 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the links of one event loop use. <em>Confined to:</em> that event loop.
+ * The node's services that the links of one event loop need. It also reports gaps and stalls to the event logs of both
+ * tenants of a link: the <em>owner</em>, which offers a stream, and the <em>reader</em>, into whose queue the link
+ * copies it. <em>Confined to:</em> that event loop.
  *
- * @param wallMs the time that people see
+ * @param wallMs supplies the wall-clock time, for the timestamps in a link's status
  */
 public record LinkHost(LoopServices loop, Directory directory, ShardRouter router, Events events, LongSupplier wallMs) {
     private static final Logger LOG = LoggerFactory.getLogger(LinkHost.class);
@@ -23,13 +25,17 @@ public record LinkHost(LoopServices loop, Directory directory, ShardRouter route
         return Math.floorDiv(loop.timers().nowNs(), 1_000_000);
     }
 
+    /** Reports that the link has skipped this many offsets of its source, which it could not copy. */
     void reportGap(LinkView link, long count) {
         String cause = " could not copy some messages: they were removed before it reached them, or its offer did not"
                 + " cover them. A longer retention of the stream gives a link more time.";
         report(Event.Kind.LINK_GAP, link, cause, cause, count);
     }
 
-    /** The owner does not learn the reason, which may name the reader's queues and limits. */
+    /**
+     * Reports that the link makes no progress. Only the reader gets the reason, because it may name the reader's queues
+     * and limits.
+     */
     void reportStall(LinkView link, String reason) {
         report(Event.Kind.LINK_STALLED, link, " is stalled: " + reason + ".", " is stalled.", 1);
     }

@@ -13,7 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the messages of one read that pass the offer's filter.
+ * The result of one read by a link, which copies another tenant's stream into a queue. The owner of the stream may
+ * offer only the messages whose keys match a filter. This class collects those messages, in one {@link Portion} for
+ * each partition, until they are appended to the target queue.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
@@ -23,7 +25,7 @@ final class LinkPage implements StreamReader.Sink {
     private long readBytes;
     private long readCount;
 
-    /** The messages of one partition, of which those before {@link #first} are copied. */
+    /** The messages of one partition. Those before the index {@link #first} are already stored in the target queue. */
     static final class Portion {
         private final List<ByteBuffer> ranges = new ArrayList<>();
         private final LongArrayList offsets = new LongArrayList();
@@ -48,7 +50,9 @@ final class LinkPage implements StreamReader.Sink {
             return messages.capacity() + Long.BYTES * offsets.size();
         }
 
-        /** Returns the offset at which the link continues after so many more messages. */
+        /**
+         * Returns the source offset at which the link continues after it has stored the next {@code count} messages.
+         */
         long offsetAfter(int count) {
             return count < count() ? offsets.getLong(first + count) : endOffset;
         }
@@ -77,7 +81,10 @@ final class LinkPage implements StreamReader.Sink {
             first += count;
         }
 
-        /** The ranges are views of log entries, which they would keep in memory. */
+        /**
+         * Copies the messages into one buffer. The ranges are slices of Raft log entries, and would keep these in
+         * memory.
+         */
         private void copyRanges() {
             messages = ByteBuffer.allocate(
                     ranges.stream().mapToInt(ByteBuffer::remaining).sum());
@@ -91,25 +98,25 @@ final class LinkPage implements StreamReader.Sink {
         this.filterWords = filter.equals(KeyFilter.ALL) ? null : KeyFilter.words(filter);
     }
 
-    /** Returns null if nothing was read of that partition. */
+    /** Returns the messages of the partition with this queue id, or null if nothing was read from it. */
     @Nullable
     Portion of(long queueId) {
         return byQueueId.get(queueId);
     }
 
-    /** Includes the messages that the filter excludes. */
+    /** Returns the size of the messages that were read, including those that the filter excludes. */
     long readBytes() {
         return readBytes;
     }
 
-    /** Includes the messages that the filter excludes. */
+    /** Returns the number of messages that were read, including those that the filter excludes. */
     long readCount() {
         return readCount;
     }
 
     @Override
     public void expect(int bytes) {
-        // The filter decides how many bytes are needed.
+        // Nothing is allocated in advance, because the filter may exclude most messages.
     }
 
     @Override

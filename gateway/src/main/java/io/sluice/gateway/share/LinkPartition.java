@@ -15,15 +15,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one partition of a link's source. It loads the stored cursor, gets the messages behind it from a poll, and
- * appends them in batches that move the cursor. After any failure, it drops its messages, pauses, and loads the cursor
- * again.
+ * Copies one partition of another tenant's stream, the <em>source</em>, into the <em>target</em> queue of a link. The
+ * <em>cursor</em> is the source offset at which copying continues, and is stored in the target's queue group. A
+ * <em>step</em> advances the cursor atomically with the batch that it appends, and only if the cursor has the expected
+ * value. So no message is copied twice.
+ *
+ * <p>This class loads the cursor, gets the messages from that offset on from a poll of its {@link LinkSession}, and
+ * appends them in batches. If the target refuses a batch because of its messages, the batch is halved. After any other
+ * failure, it drops its messages, backs off, and loads the cursor again.
  *
  * <p><em>Invariants:</em> at most one step is in flight. Between the stored cursor and {@link #position}, the source
  * has no message that the link must still copy. <em>Confined to:</em> one event loop.
  */
 final class LinkPartition implements AdapterAppender.Appended {
-    /** How long the cursor may stay behind messages that the filter excludes. */
+    /** How often the stored cursor is advanced while the filter excludes all messages that are read. */
     private static final long MOVE_EVERY_MS = 5_000;
 
     private static final long MIN_PAUSE_MS = 50;
@@ -32,11 +37,13 @@ final class LinkPartition implements AdapterAppender.Appended {
     private static final String SOURCE_UNAVAILABLE = "the source does not respond: the link continues when it does";
 
     private enum Phase {
-        /** It pauses, loads its cursor, or waits for the outcome of a step. */
+        /** The partition backs off, loads its cursor, or waits for the outcome of a step. */
         BUSY,
+        /** The partition can take part in the next poll. */
         READABLE,
+        /** The partition waits for the result of a poll. */
         POLLED,
-        /** It has messages, and waits for credit and rates. */
+        /** The partition has messages, and waits until publish credit and rate limits allow a batch. */
         SENDABLE
     }
 
@@ -47,9 +54,13 @@ final class LinkPartition implements AdapterAppender.Appended {
     private final LinkView.SourcePartition source;
     private Phase phase = Phase.BUSY;
     private @Nullable LinkCursor cursor;
+    /** The source offset of the next message to copy. */
     private long position;
 
-    /** The offsets between the stored cursor and the position that the link could not copy. */
+    /**
+     * The number of offsets between the stored cursor and the position that the link could not copy, because retention
+     * had removed them or the offer does not include them.
+     */
     private long missed;
 
     private long endOffset;
@@ -62,10 +73,13 @@ final class LinkPartition implements AdapterAppender.Appended {
     private int maxCount = MAX_BATCH_COUNT;
     private long pauseMs;
 
-    /** The limit of the next read. It starts again at one message after messages were read in vain. */
+    /**
+     * The size limit of the next read. After buffered messages were dropped, it restarts at one message, and grows with
+     * each read.
+     */
     private long readBytes = Integer.MAX_VALUE;
 
-    /** The offset of the message that the target has refused by itself, or 0. */
+    /** The offset of the message that the target has refused in a batch of its own, or 0. */
     private long refusedOffset;
 
     LinkPartition(LinkSession session, int number, LinkView.SourcePartition source, StallClock stall) {
@@ -76,6 +90,7 @@ final class LinkPartition implements AdapterAppender.Appended {
         this.movedMs = session.nowMs();
     }
 
+    /** Loads the stored cursor, and then makes the partition readable. */
     void load() {
         LinkTarget target = session.target(number);
         if (target == null) {
@@ -110,7 +125,7 @@ final class LinkPartition implements AdapterAppender.Appended {
         return phase == Phase.READABLE;
     }
 
-    /** Returns the offsets of the source that are neither copied nor buffered. */
+    /** Returns the number of the source's offsets that are neither copied nor buffered. */
     long unreadCount() {
         return Math.max(0, endOffset - (buffered == null ? position : buffered.offsetAfter(buffered.count())));
     }
@@ -119,7 +134,7 @@ final class LinkPartition implements AdapterAppender.Appended {
         return buffered != null;
     }
 
-    /** Begins a poll. */
+    /** Marks the partition as being polled, and returns its part of the poll request. */
     StreamReader.From poll(int pageBytes) {
         phase = Phase.POLLED;
         return new StreamReader.From(
@@ -179,7 +194,9 @@ final class LinkPartition implements AdapterAppender.Appended {
         return step;
     }
 
-    /** Appends the next batch if there is one, and if credit and rates allow it. Returns whether it did. */
+    /**
+     * Appends the next batch if there is one, and if publish credit and rate limits allow it. Returns whether it did.
+     */
     boolean trySend(AdapterAppender appender) {
         LinkPage.Portion messages = buffered;
         if (phase != Phase.SENDABLE || messages == null) {
@@ -237,7 +254,10 @@ final class LinkPartition implements AdapterAppender.Appended {
         refusedOffset = 0;
     }
 
-    /** Halves a batch that the target does not take, until the message at fault is alone. */
+    /**
+     * Handles the refusal of a batch. If its messages may be the cause, the batch is halved until the message at fault
+     * is alone. Otherwise the partition backs off.
+     */
     @Override
     public void refused(Refusal refusal) {
         boolean ofMessages = switch (refusal.code) {
@@ -257,7 +277,7 @@ final class LinkPartition implements AdapterAppender.Appended {
         }
     }
 
-    /** Takes note that the link cannot publish in that group. */
+    /** Handles the failure to open a producer in this queue group. Backs off if messages wait for that producer. */
     void notOpened(String group, Refusal refusal) {
         LinkTarget target = session.target(number);
         if (phase == Phase.SENDABLE
@@ -267,12 +287,17 @@ final class LinkPartition implements AdapterAppender.Appended {
         }
     }
 
-    /** @param problem null if another step has moved the cursor, or may have */
+    /**
+     * Drops the buffered messages, and loads the cursor again after a back-off.
+     *
+     * @param problem the reason to report if the link stalls; null if another step has moved the cursor, or may have
+     */
     private void pause(@Nullable String problem) {
         if (problem != null) {
             stall.failed(problem);
         }
-        // The reader pays for each read, and its consumers need that rate to make room in a full target.
+        // The dropped messages will be read again, and each read counts towards the tenant's delivery rate limit. Small
+        // reads leave that rate to its consumers, which need it to drain a full target.
         readBytes = buffered == null ? readBytes : 1;
         buffer(null);
         phase = Phase.BUSY;
@@ -287,7 +312,7 @@ final class LinkPartition implements AdapterAppender.Appended {
         buffered = messages;
     }
 
-    /** Returns null until the partition has been looked at. */
+    /** Returns the partition's lag and missed offsets, or null until its first successful poll. */
     LinkStatus.@Nullable Progress progress() {
         return cursor == null || lookedMs == 0
                 ? null

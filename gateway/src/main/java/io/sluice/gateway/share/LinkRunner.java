@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one link while this node leads the shard of its target. It opens a {@link LinkSession} whenever the link is
- * active and has none, and derives the link's status. <em>Confined to:</em> one event loop.
+ * Runs one <em>link</em>, which copies another tenant's stream into a target queue, while this node leads the target's
+ * shard. {@link LoopLinks} calls {@link #update} about once a second. The runner opens a {@link LinkSession} whenever
+ * the link is active and has none, and derives the link's status. <em>Confined to:</em> one event loop.
  */
 final class LinkRunner {
     private final LinkHost host;
@@ -21,7 +22,7 @@ final class LinkRunner {
     private final IntSupplier pageBytes;
     private LinkView link;
 
-    /** One for each partition, or one for a link that is not active. They outlast a session that fails. */
+    /** One clock for each partition, or a single one if the link is not active. They outlive a session that fails. */
     private List<StallClock> clocks;
 
     private @Nullable LinkSession session;
@@ -42,7 +43,12 @@ final class LinkRunner {
                 .toList();
     }
 
-    /** Follows the link's definition, and returns its status. */
+    /**
+     * Replaces the session if the link's definition has changed or the session has ended, and returns the link's
+     * status.
+     *
+     * @param reader the name of the tenant that owns the target queue
+     */
     LinkStatus update(String reader, LinkView now) {
         if (!now.equals(link)) {
             close();

@@ -33,9 +33,13 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The internal connection through which an active link copies, as a client of its reader. So the reader's rates, quotas
- * and memory apply to the reads and to the publishes. It polls for the partitions that have no messages in flight. Any
- * change of the link ends the session, and {@link LinkRunner} opens another.
+ * The internal connection through which an active <em>link</em> copies another tenant's stream into a target queue. It
+ * logs in as a client of the <em>reader</em>, the tenant that owns the target. So the reader's rate limits, quotas and
+ * memory limits apply to the reads and to the publishes.
+ *
+ * <p>Each partition of the stream has a {@link LinkPartition}. The session reads for all partitions that have no
+ * messages left to append in one poll, and lets them append in rotation. Any change of the link ends the session, and
+ * {@link LinkRunner} opens another.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -44,7 +48,9 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
 
     private static final int PARTITION_HEAP_BYTES = 400;
 
-    /** The heap of a link beyond its connection and its poll. {@code ./sluice bench sharing idle} measures the sum. */
+    /**
+     * The heap of a link beyond its connection and its poll. {@code ./sluice bench sharing idle} measures the total.
+     */
     private static final int LINK_HEAP_BYTES = 6_100;
 
     private static final int IDLE_WAIT_MS = 2_000;
@@ -53,7 +59,10 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     /** How long the partitions of a link wait for each other, so that one read serves them all. */
     private static final int SHORT_WAIT_MS = 200;
 
-    /** One batch takes so much of a publish rate, so that the tenant's own producers wait only briefly. */
+    /**
+     * One batch uses at most a second's publish rate limit divided by this number, so that the tenant's own producers
+     * wait only briefly behind it.
+     */
     private static final int BATCHES_PER_SECOND = 20;
 
     final LinkView link;
@@ -140,7 +149,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         }
     }
 
-    /** The partitions take turns, since a rate may allow only one batch at a time. */
+    /** Lets the partitions append in rotation, since a rate limit may allow only one batch at a time. */
     private void send() {
         int first = nextSender;
         for (int i = 0; i < partitions.size(); i++) {
@@ -165,7 +174,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         List<StreamReader.From> streams =
                 readable.stream().map(each -> each.poll(maxBytes)).toList();
         int waitMs = readable.size() == partitions.size() ? IDLE_WAIT_MS : SHORT_WAIT_MS;
-        // The first look does not wait, so that the link has a status soon.
+        // The first poll does not wait for messages, so that the link has a status soon.
         waitMs = readable.stream().anyMatch(each -> each.progress() == null) ? 0 : waitMs;
         core.streams()
                 .poll(streams, 1, maxBytes, waitMs, () -> new LinkPage(course.filter()))
@@ -173,14 +182,17 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
                 .onFailure(cause -> end("the source could not be read"));
     }
 
-    /** A poll waits for the link's turn, and briefly for the partitions that still copy. */
+    /**
+     * Returns whether the next poll must wait, and schedules it if so. It waits for the {@link CatchUpThrottle}, and
+     * briefly for the partitions that still append.
+     */
     private boolean delaysPoll() {
         nextReadMs = turns.areNeeded() ? nextReadMs : Long.MIN_VALUE;
         boolean copying = partitions.stream().anyMatch(LinkPartition::isCopying);
         long dueMs = copying ? Math.max(nextReadMs, polledMs + SHORT_WAIT_MS) : nextReadMs;
         long nowMs = nowMs();
         boolean waits = dueMs > nowMs;
-        // The contention may end before the turn comes.
+        // Check again earlier, because the throttling ends when the CPUs are no longer contended.
         long wakeMs = Math.min(dueMs, nowMs + TURN_CHECK_MS);
         if (waits && wakeMs < timerMs) {
             timerMs = wakeMs;
@@ -244,12 +256,16 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         return host.router().ask(target.shard(), ShardQuestion.LINK_CURSOR, query);
     }
 
+    /** Advances the stored cursor without appending messages. */
     Future<Void> move(LinkTarget target, LinkStep step) {
         ShardCommand move = new MoveLinkCursorCommand(step).forGroup(link.readerId(), target.groupId());
         return host.router().sendOnce(target.shard(), move);
     }
 
-    /** Passes the outcome on in a later task of the event loop, unless the session has ended by then. */
+    /**
+     * Passes the request's result to a callback in a later task of the event loop, unless the session has ended by
+     * then.
+     */
     <T> void onLoop(Future<T> request, Consumer<T> succeeded, Consumer<Throwable> failed) {
         request.onComplete(outcome -> host.loop()
                 .execute(() -> guarded(() -> {
@@ -265,7 +281,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         host.loop().timers().after(delayMs, () -> guarded(task));
     }
 
-    /** Charges the reader for messages that wait here. A negative amount releases them. */
+    /** Counts buffered messages towards the reader's memory. A negative number releases bytes. */
     void charge(long bytes) {
         bufferedBytes += bytes;
         peer.memory().unsent().add(bytes);
@@ -302,7 +318,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     void end(String reason) {
         if (endReason == null) {
             endReason = reason;
-            // The core may be calling this link right now.
+            // Close in a later task, because this method may be running inside a call from the connection.
             host.loop().execute(core::closed);
         }
     }

@@ -16,7 +16,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The status of the links that run on this node, for the admin API and the metrics. Safe for any thread. */
+/**
+ * Stores the latest status of each link that runs on this node, for the admin API and the metrics. A <em>link</em>
+ * copies another tenant's stream into a queue. The {@link LoopLinks} of each event loop update it. Safe for any thread.
+ */
 public final class LinkStatusRegistry implements NodeLinks {
     private final Map<Long, LinkStatus> statuses = new ConcurrentHashMap<>();
     private final Supplier<Set<Integer>> ledShards;
@@ -44,7 +47,10 @@ public final class LinkStatusRegistry implements NodeLinks {
         return statuses.get(linkId);
     }
 
-    /** Returns the links with the longest stalls, those with the latest gaps, and those with the most lag. */
+    /**
+     * Returns the metric rows of up to {@code max} links from each of three rankings: the longest stalls, the latest
+     * gaps, and the most lag.
+     */
     private List<Meters.Row> rows(int max) {
         List<LinkStatus> all = List.copyOf(statuses.values());
         Map<List<String>, Meters.Row> rows = new LinkedHashMap<>();
@@ -56,8 +62,9 @@ public final class LinkStatusRegistry implements NodeLinks {
     }
 
     /**
-     * Orders the links whose figure is above 0 round robin by tenant, the greatest first, and then the others. So the
-     * stalled links of one tenant cannot take the series, and thus the alerts, of all other tenants.
+     * Orders the links whose value is above 0 in rotation by tenant, the greatest first, and then the others. The
+     * number of metric series is limited. Without the rotation, one tenant's stalled links could use all series, and no
+     * alert would fire for other tenants.
      */
     private static Stream<LinkStatus> ranked(List<LinkStatus> all, ToLongFunction<LinkStatus> figure) {
         record Ranked(LinkStatus link, int round) {}

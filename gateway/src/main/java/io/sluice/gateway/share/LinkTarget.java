@@ -9,12 +9,19 @@ import io.sluice.tenantmanager.api.TenantView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partition of a link's target into which one partition of its source goes. Immutable.
+ * The partition of a target queue into which a link copies one partition of another tenant's stream, with the ids and
+ * the shard that commands need. Immutable.
  *
- * @param address names only this partition
+ * @param address the address of this partition, not of the whole queue
  */
 record LinkTarget(QueueAddress address, int shard, long groupId, long queueId) {
-    /** Returns null if the target is deleted or not ready, or has too few partitions. */
+    /**
+     * Looks up the target of a source partition. Returns null if the target queue is deleted or not ready, or has too
+     * few partitions.
+     *
+     * @param reader the tenant that owns the target queue
+     * @param course the link's source and target
+     */
     static @Nullable LinkTarget find(@Nullable TenantView reader, LinkView.Course course, int sourcePartition) {
         String name = course.target().queue();
         GroupView home = reader == null ? null : reader.group(course.target().group());

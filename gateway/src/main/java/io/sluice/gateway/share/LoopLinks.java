@@ -12,16 +12,20 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
- * The links of one event loop. Once a second, and after a change of their tenant, it starts those whose target is in a
- * shard that this node leads, and stops the others. All links of a tenant share one event loop.
+ * Starts and stops the links of one event loop. A <em>link</em> copies another tenant's stream into a target queue, and
+ * runs on the node that leads the target's shard. Once a second, and after a change of a tenant, this class starts the
+ * links whose shard this node leads, and stops the others. All links into one tenant's queues share one event loop.
  *
- * <p>Two nodes may run a link at once, after a change of the leader. The cursor lets only one of them store each
- * message. <em>Confined to:</em> one event loop.
+ * <p>After a change of the leader, two nodes may briefly run the same link. Each batch is stored only if the link's
+ * stored offset has the expected value, so only one of them stores each message. <em>Confined to:</em> one event loop.
  */
 public final class LoopLinks {
     private static final int UPDATE_EVERY_MS = 1_000;
 
-    /** The links of a tenant share this, so that they leave memory for its clients while a rate delays them. */
+    /**
+     * The combined size of one read of each of a tenant's links. It leaves memory for the tenant's clients while a rate
+     * limit keeps the messages buffered.
+     */
     private static final int TENANT_PAGE_BYTES = 4 << 20;
 
     /** The size limit of one read of a link. A larger message is read alone. */
@@ -70,7 +74,7 @@ public final class LoopLinks {
         stalled.forEach((link, status) -> host.reportStall(link, status.reason()));
     }
 
-    /** Follows a change of a tenant at once. */
+    /** Starts, restarts or stops the tenant's links at once, because its definitions have changed. */
     public void changed(long tenantId) {
         if (isOwnTenant.test(tenantId)) {
             ledShards = board.ledShards();
@@ -78,7 +82,7 @@ public final class LoopLinks {
         }
     }
 
-    /** Returns the stalled links of the tenant. */
+    /** Starts, restarts or stops the tenant's links, and records their status. Returns the stalled ones. */
     private Map<LinkView, LinkStatus> update(long tenantId) {
         TenantView reader =
                 stopped || host.loop().isDraining() ? null : host.directory().tenant(tenantId);
@@ -115,7 +119,7 @@ public final class LoopLinks {
         return Math.min(MAX_PAGE_BYTES, TENANT_PAGE_BYTES / Math.max(1, count));
     }
 
-    /** Stops all links for good. */
+    /** Stops all links permanently. */
     public void stop() {
         stopped = true;
         List.copyOf(runners.keySet()).forEach(this::update);

@@ -11,16 +11,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages and settlements that a {@link ClientProducer} appends in one call.
+ * The messages that a {@link ClientProducer} publishes in one call, and any acks or nacks that take effect atomically
+ * with them.
  *
  * @param flags the flags that {@link Publish} defines
  * @param firstSequence the sequence number of the first message
- * @param sections the destinations; each section covers the next messages of the buffer
+ * @param sections the destinations; each section names the destination of the next messages in the buffer
  * @param receipts the receipts of pulled messages that are acked atomically with the batch
  * @param messages the messages of all sections in wire form; the caller must not modify them afterwards
- * @param settlements the settlements of pushed deliveries; only a transaction has any
- * @param stamp if set, the batch is atomic and goes to one stream, and its confirm has an offset
- * @param link if set, the batch is atomic, belongs to a link between tenants, and advances that link's cursor
+ * @param settlements the acks and nacks of pushed deliveries; only a transaction has any
+ * @param stamp a Kafka-style producer id, epoch and sequence number. If set, the batch is atomic and goes to one
+ *     stream, and its confirm has an offset
+ * @param link set if the batch copies messages from another tenant's stream. The batch is then atomic, and also
+ *     advances the stored offset up to which that stream has been copied
  */
 public record Batch(
         int flags,
@@ -48,7 +51,10 @@ public record Batch(
         this(flags, firstSequence, sections, List.of(), messages, List.of(), null);
     }
 
-    /** Returns how much publish credit these messages use. A transaction without messages costs one empty message. */
+    /**
+     * Returns how much publish credit, the producer's flow control window, these messages use: their size, plus a fixed
+     * amount for each message. A transaction without messages counts as one empty message.
+     */
     public static long cost(long bytes, int count) {
         return bytes + (long) PublishCredit.MESSAGE_COST * Math.max(1, count);
     }

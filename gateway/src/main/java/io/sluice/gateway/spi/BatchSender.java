@@ -3,9 +3,10 @@ package io.sluice.gateway.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes for one client that must be slowed down rather than refused. Adjacent publishes of a turn that have the
- * same target and flags are sent as one {@link Batch}. Each publish gets its own outcome, and outcomes may arrive out
- * of order.
+ * Publishes for one client that must be slowed down rather than refused, because its protocol cannot request a retry.
+ * Publishes are buffered until their producer has <em>credit</em>, that is, space in its flow control window. Adjacent
+ * publishes with the same target and flags are sent as one {@link Batch}. Each publish gets its own outcome, a confirm
+ * or a rejection, and outcomes may arrive out of order.
  *
  * <p>No publish is rejected because the buffer is full. When too many bytes wait for credit, the sender calls
  * {@link BufferedPublishers.Callbacks#full}, and the protocol must stop reading publishes from its client.
@@ -21,13 +22,13 @@ public interface BatchSender {
 
     boolean isFull();
 
-    /** Returns the {@link ClientConnection#publishHold} of the connection through which this sender publishes. */
+    /** Returns the rate limit or memory shortage that delays this sender's publishes, or null. */
     @Nullable
     Hold publishHold();
 
     /**
-     * Stops all callbacks, because the client has disconnected. Shared producers still publish its buffered messages,
-     * up to a limit in bytes.
+     * Stops all callbacks, because the client has disconnected. A {@linkplain LoopServices#sharedSender shared sender}
+     * still publishes the client's buffered messages, up to a limit in bytes.
      */
     void close();
 }

@@ -5,10 +5,12 @@ import io.sluice.tenantmanager.api.PublishDebt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies all publish rate limits of one client to batches that cannot be divided.
+ * Applies the publish rate limits to one client's batches that cannot be divided, such as Kafka record batches. Such a
+ * batch may need more tokens than a rate limit's bucket ever contains.
  *
- * <p>A small batch waits in rotation with the tenant's other publishers. A large batch is stored on credit, which puts
- * the tenant into <em>debt</em>. The tenant's next large batch waits until the rate has paid that debt. <em>Confined
+ * <p>A small batch waits for tokens in rotation with the tenant's other publishers. A large batch is admitted although
+ * it exceeds the rate limit. The missing tokens are recorded as the tenant's <em>debt</em>, and are taken from the
+ * bucket later. The tenant's next large batch waits until the debt that it found on arrival is gone. <em>Confined
  * to:</em> the connection's event loop.
  */
 public interface BatchThrottle {
@@ -21,21 +23,30 @@ public interface BatchThrottle {
     /** Returns the minimum time for which a further request with this queue and claim would wait. */
     long batchWaitMs(QueueAddress queue, Claim claim);
 
-    /** Returns how large a batch may be that keeps the pauses of the queue's limit rules short. */
+    /**
+     * Returns the maximum size of a batch under the rate limits of the queue's limit rules. A larger batch would cause
+     * a long pause for the next one.
+     */
     ClientConnection.BatchLimit ruleStep(QueueAddress queue);
 
-    /** The throttling state that all batches of one request share. */
+    /** The throttling state that all batches of one client request share. Create one for each request. */
     final class Claim {
-        /** The adapter sets this field. */
+        /** How urgent the request has become. The adapter sets this field. */
         public Urgency urgency = Urgency.NONE;
 
-        /** Whether one of the request's batches was stored on credit. The others are then admitted too. */
+        /**
+         * Whether one of the request's batches was admitted beyond the rate limit. Its other batches then do not wait
+         * for the debt, unless that exceeds {@link Urgency#maxDebtMs}.
+         */
         public boolean borrowed;
 
-        /** The tenant's debt at the time when the request first needed credit. */
+        /** The tenant's debt when the request first lacked tokens. The request waits for this debt to be gone. */
         public PublishDebt.@Nullable Mark met;
 
-        /** How much a wait would harm the client. It determines the tenant's maximum debt, in ms of its rate. */
+        /**
+         * How much a wait would harm the client. It determines the debt at which a large batch must wait in any case,
+         * measured as the time that the rate limit needs to supply the missing tokens.
+         */
         public enum Urgency {
             NONE(10_000),
             /** The client is about to time out, and a refusal would make it lose records. */

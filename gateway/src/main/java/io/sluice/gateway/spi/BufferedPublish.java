@@ -8,10 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One publish of a client whose protocol has no publish credit. The gateway buffers it until its producer has credit.
+ * One publish that an adapter passes to {@link BufferedPublishers} or a {@link BatchSender}. The gateway buffers it
+ * until its producer has publish credit, that is, space in its flow control window.
  *
- * @param id the protocol's own object for this publish, or null
- * @param target the destination, as a section without messages
+ * @param id the protocol's own object for this publish, by which it recognizes the publish in callbacks; or null
+ * @param target the destination queue or exchange, as a section without messages
  * @param sequence the sequence number that the client gave it, or 0
  * @param flags the flags of its {@link Batch}
  * @param receipts the receipts of pulled messages that are acked atomically with it

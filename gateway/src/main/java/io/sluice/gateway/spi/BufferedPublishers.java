@@ -4,11 +4,13 @@ import io.sluice.protocol.QueueAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes for one client whose protocol has no publish credit.
+ * Publishes for one client whose protocol has no flow control for publishes. A {@link ClientProducer} may publish only
+ * as much as its <em>credit</em> allows, but such a client sends regardless of that, so this class buffers the excess
+ * in order.
  *
- * <p>It opens a producer for each queue group when the client first publishes there. Publishes that exceed the
- * producer's credit are buffered in order. When the buffer has reached its {@link Bounds}, a publish is rejected with a
- * time after which to retry. <em>Confined to:</em> the connection's event loop.
+ * <p>It opens a producer for each queue group when the client first publishes there. When the buffer has reached its
+ * {@link Bounds}, a publish is rejected with a time after which to retry. <em>Confined to:</em> the connection's event
+ * loop.
  */
 public interface BufferedPublishers {
     /**
@@ -58,7 +60,8 @@ public interface BufferedPublishers {
      * Identifies one of the client's producers.
      *
      * @param name the name that the client gave the producer, or empty
-     * @param chosen whether the gateway chose this partition's group, for publishes to a queue's plain name
+     * @param chosen whether {@code group} is a partition that the gateway has chosen, because the client named a
+     *     partitioned queue without a partition
      */
     record ProducerName(String group, String name, boolean chosen) {
         public ProducerName(String group, String name) {
@@ -89,14 +92,18 @@ public interface BufferedPublishers {
     @Nullable
     String open(ProducerName producer, @Nullable Object id);
 
-    /** Closes a producer after its buffered publishes have been sent. Returns an error text, or null. */
+    /**
+     * Closes a producer after its buffered publishes have been sent. Returns an error text, or null.
+     *
+     * @param forget whether the shard deletes the producer's history of sequence numbers
+     */
     @Nullable
     String close(ProducerName producer, boolean forget);
 
     /**
      * Creates a sender that publishes in batches through these producers. The {@link Bounds} do not apply to it.
      *
-     * @param peer the client that is charged for the buffered publishes
+     * @param peer the client towards whose memory the buffered publishes count
      */
     BatchSender sender(Peer peer, Callbacks responses);
 }

@@ -33,10 +33,12 @@ public interface ClientConnection {
     int silenceMs(int heartbeatMs);
 
     /**
-     * Lets a client whose first request carries its login send more than {@link Wire#MAX_BYTES_BEFORE_LOGIN}. Until
-     * the login, the bytes count for the client's network, as the bodies of HTTP requests do. Call it at most once.
+     * Lets a client whose first request carries its login send more than {@link Wire#MAX_BYTES_BEFORE_LOGIN}. Until the
+     * login, the tenant is unknown, so the bytes count towards the memory limit of the client's network, as the bodies
+     * of HTTP requests do. Call it at most once.
      *
-     * @return false if the request exceeds the largest frame by more than that limit, or finds no memory
+     * @return false if the request is larger than the largest frame plus {@code MAX_BYTES_BEFORE_LOGIN}, or if no
+     *     memory is available
      */
     boolean expectLargeLogin(int bytes);
 
@@ -91,14 +93,14 @@ public interface ClientConnection {
     void writable();
 
     /**
-     * Reports that the client is disconnecting in the orderly way of its protocol, so none of its messages is suspected
-     * of having crashed it. Call {@link #closed()} afterwards.
+     * Reports that the client is disconnecting in the orderly way of its protocol. After an abrupt disconnect, its
+     * unacked messages would be suspected of having crashed it. Call {@link #closed()} afterwards.
      */
     void leaving();
 
     /**
-     * Reports that the protocol is ending the connection for a reason of the node. The client's temporary queues and
-     * subscriptions then wait for it to reconnect.
+     * Reports that the protocol is ending the connection because of the node, not because of the client. The client's
+     * temporary queues and subscriptions then wait for it to reconnect.
      */
     void sendingAway();
 
@@ -158,8 +160,9 @@ public interface ClientConnection {
     Optional<ConsumerControl> consumer(int handle);
 
     /**
-     * Returns the number of the client's session state in the queue group, or 0 if it has none there. Any producer of
-     * this event loop can use the number as {@link io.sluice.protocol.frame.Publish.Section#presence}.
+     * Returns the number that identifies the session state, such as an MQTT session, which the client has claimed in
+     * the queue group; 0 if it has none there. Any producer of this event loop can use the number as
+     * {@link io.sluice.protocol.frame.Publish.Section#presence}.
      */
     long sessionStateIn(String group);
 
@@ -172,8 +175,8 @@ public interface ClientConnection {
 
     /**
      * Returns how much can be published now without a refusal for a rate limit. A count of 0 means that the caller must
-     * wait. Publish credit alone does not guarantee this, because credit that was not used at once is no longer backed
-     * by tokens.
+     * wait. A producer's publish credit does not guarantee this, because the rate limit's tokens do not stay reserved
+     * for credit that is not used at once.
      */
     BatchLimit batchLimit();
 
@@ -184,13 +187,13 @@ public interface ClientConnection {
     int firstPrefetch();
 
     /**
-     * Returns the charge for the heap that the protocol uses beyond the sizes in its {@link LinkTraits}. Call it only
+     * Returns the counter for the heap that the protocol uses beyond the sizes in its {@link LinkTraits}. Call it only
      * after the login.
      */
     HeapCharge heap();
 
     /**
-     * Like {@link #heap}, for what the protocol stores for each unacked delivery. Deliveries wait while this charge is
+     * Like {@link #heap}, for what the protocol stores for each unacked delivery. Deliveries wait while this counter is
      * too high.
      */
     HeapCharge unackedHeap();

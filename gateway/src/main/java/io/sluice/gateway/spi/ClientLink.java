@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol's side of one client connection. The gateway calls it with events that are not the response to a
- * request, and the protocol sends them to the client. A link must copy or write messages before the call returns.
+ * The protocol's side of one client connection, and the counterpart of {@link ClientConnection}. Each protocol
+ * implements it. The gateway calls it with events that are not the response to a request, and the protocol sends them
+ * to the client. An implementation must copy or write messages before the call returns.
  *
  * <p><em>Invariants:</em> after {@link #close} or {@link #abort}, every call does nothing. <em>Confined to:</em> the
  * connection's event loop.
@@ -53,8 +54,8 @@ public interface ClientLink extends ConsumerListener {
     LinkTraits traits();
 
     /**
-     * Returns the source of a link between tenants if this connection serves one, and otherwise null. The shards check
-     * the link's offer at each read.
+     * Returns the other tenant whose stream this connection copies, or null for the connection of an ordinary client.
+     * At each read, the shard checks that the other tenant still offers the stream.
      */
     default @Nullable SharedSource sharedSource() {
         return null;
@@ -79,9 +80,13 @@ public interface ClientLink extends ConsumerListener {
 
     default void throttled(Throttling throttling) {}
 
-    /** Called at least once a second while a hold lasts. Requires {@code Features.HOLDS} in the {@link Login}. */
+    /**
+     * Called at least once a second while the node delays the client's work, with the reason. Requires
+     * {@code Features.HOLDS} in the {@link Login}.
+     */
     default void held(Hold hold) {}
 
+    /** Called when the connection has lost the session state that it claimed with {@link Operations#claim}. */
     default void sessionStateLost(String group, Refusal why) {}
 
     /**
@@ -136,8 +141,8 @@ public interface ClientLink extends ConsumerListener {
     void close();
 
     /**
-     * Called before {@link #abort} when the gateway disconnects an unresponsive client. The protocol can still release
-     * the client's leases.
+     * Called before {@link #abort} when the gateway disconnects an unresponsive client. The protocol can still requeue
+     * the messages that the client has pulled.
      */
     default void aborting() {}
 

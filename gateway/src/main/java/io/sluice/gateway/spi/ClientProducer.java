@@ -3,8 +3,10 @@ package io.sluice.gateway.spi;
 import io.sluice.protocol.frame.Ranges;
 
 /**
- * An open producer in one queue group. It tracks its own sequence numbers and publish credit, so callers read them here
- * instead of counting them.
+ * An open producer in one queue group, through which a protocol publishes {@link Batch}es. Each message gets a sequence
+ * number, and later an <em>outcome</em>: a confirm or a rejection. <em>Credit</em> is the producer's flow control
+ * window: each batch uses {@link Batch#cost} of it, and the gateway grants more over time. The producer tracks both, so
+ * callers read them here instead of counting them.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -14,8 +16,8 @@ public interface ClientProducer {
      *
      * @param name empty for an anonymous producer, which cannot be reopened
      * @param rejectOverRate whether publishes over a rate limit are rejected instead of throttled
-     * @param internal whether the protocol opens it without a request of the client. It then counts as no operation of
-     *     the tenant, unless it stays unused
+     * @param internal whether the protocol opens it without a request of the client. The opening then does not count
+     *     towards the tenant's rate limit for operations, unless the producer stays unused
      */
     record OpenRequest(String group, String name, boolean rejectOverRate, boolean internal) {}
 
@@ -31,7 +33,8 @@ public interface ClientProducer {
         /**
          * Called when the messages with these sequence numbers are stored.
          *
-         * @param firstOffset the offset of a batch with a stamp; 0 for other batches, and if it is no longer recorded
+         * @param firstOffset the stream offset of a batch with a {@link Batch#stamp}; 0 for other batches, and if the
+         *     shard no longer records it
          */
         void confirmed(Ranges sequences, long firstOffset);
 
@@ -62,14 +65,18 @@ public interface ClientProducer {
     boolean rejectsOverRate();
 
     /**
-     * Returns whether the shard may have closed the producer unnoticed, for example during a freeze of this node. The
-     * outcome of a further publish could then be unknown, so replace an internal producer before it publishes again.
+     * Returns whether the shard may have closed the producer unnoticed, for example during a long pause of this node.
+     * The outcome of a further publish could then be unknown, so replace an internal producer before it publishes
+     * again.
      */
     default boolean mayBeLost() {
         return false;
     }
 
-    /** Checks permissions and limits, and sends the batch or its refusal to the shard's log. */
+    /**
+     * Checks permissions and limits, and sends the batch to the shard. If the gateway refuses the batch, it sends the
+     * refusal instead, which the shard records as the outcome of the batch's sequence numbers.
+     */
     void append(Batch batch);
 
     /**

@@ -9,14 +9,15 @@ import java.util.function.LongSupplier;
 public interface ConsumerControl {
     /**
      * Raises the consumer's limit of unacked bytes beyond the usual maximum of a prefetch. A protocol that guarantees a
-     * prefetch by count calls it when the client has received about that many bytes. The tenant's memory still limits
-     * the unsent deliveries.
+     * prefetch by message count calls it when the client's unacked messages approach the current limit. The tenant's
+     * memory still limits the unsent deliveries.
      */
     void widenPrefetch(long bytes);
 
     /**
      * Makes the consumer share a prefetch, from its next change of prefetch on. All consumers of its queue group with
-     * the same id then have at most {@code count} unacked messages together. Has no effect before format version 4.
+     * the same id then have at most {@code count} unacked messages together. Has no effect until the cluster enables
+     * format version 4.
      *
      * @param id the id of the shared prefetch, or 0 to create one
      * @return the id
@@ -24,8 +25,9 @@ public interface ConsumerControl {
     long sharePrefetch(long id, int count);
 
     /**
-     * Makes the consumer's unsettled messages count as failed when it ends, for whatever reason. That applies up to the
-     * tag that {@code lastTag} supplies at that time. Has no effect before format version 4.
+     * Makes the consumer's unsettled messages count as failed deliveries when it ends, for whatever reason. That
+     * applies up to the tag that {@code lastTag} supplies at that time. Has no effect until the cluster enables format
+     * version 4.
      */
     void failUnsettledAtEnd(LongSupplier lastTag);
 

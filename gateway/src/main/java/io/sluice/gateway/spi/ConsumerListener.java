@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the events of a connection's open consumers, which it identifies by their handles. <em>Confined to:</em> the
- * connection's event loop.
+ * Receives the deliveries and other events of a connection's open consumers. A <em>handle</em> is the number of a
+ * consumer within its connection, and a <em>tag</em> is the number of a delivery within its consumer. <em>Confined
+ * to:</em> the connection's event loop.
  */
 public interface ConsumerListener {
     /**

@@ -3,8 +3,10 @@ package io.sluice.gateway.spi;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Splits a client's bytes into frames that begin with their size. It serves the frames when the {@link InputScheduler}
- * admits them, charges the {@link Inflow}, and calls {@link ClientConnection#received}. Pass it to {@link Wire#open}.
+ * Splits the bytes from a client's socket into frames that begin with their size, and passes each frame to the
+ * protocol's {@link Framing}. It also does the bookkeeping that each protocol would otherwise repeat: it waits for the
+ * client's time slice in the {@link InputScheduler}, reports buffered bytes to the {@link Inflow}, and calls
+ * {@link ClientConnection#received}. Pass it to {@link Wire#open}.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -36,8 +38,8 @@ public interface FrameInput extends WireReceiver {
         void ended();
 
         /**
-         * Called when the socket is closed. Returns whether to wait for the frames that a pause still delays. If so,
-         * {@link #ended} follows the end of the last pause, or comes after half a minute.
+         * Called when the socket is closed. Returns whether frames that were received but are delayed by a pause should
+         * still be served. If so, {@link #ended} is called after the last pause has ended, or after half a minute.
          */
         default boolean hungUp() {
             return false;
@@ -52,7 +54,8 @@ public interface FrameInput extends WireReceiver {
         }
 
         /**
-         * Returns the full size of the messages that are being assembled from several frames. It is charged in advance.
+         * Returns the full size of the messages that are being assembled from several frames. Memory for that size is
+         * reserved before the remaining frames arrive.
          */
         default long announcedBytes() {
             return 0;
@@ -76,7 +79,7 @@ public interface FrameInput extends WireReceiver {
      */
     void pause(boolean on);
 
-    /** Returns whether received bytes wait for the end of a pause, or for a later turn. */
+    /** Returns whether received bytes wait for the end of a pause, or for a later iteration of the event loop. */
     boolean hasWaiting();
 
     /** Drops all further input. */

@@ -3,8 +3,8 @@ package io.sluice.gateway.spi;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Buffers the frames that one turn writes to a client, writes them in one piece, and reports them to the
- * {@link Outflow}.
+ * Buffers the frames that a protocol writes to a client during one iteration of the event loop, and writes them to the
+ * socket together. It reports their size to the {@link Outflow}, so that they count towards the tenant's memory.
  *
  * <p>After {@link #close} or {@link #abort}, frames are dropped. <em>Confined to:</em> the connection's event loop.
  */

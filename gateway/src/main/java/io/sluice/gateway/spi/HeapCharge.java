@@ -4,7 +4,9 @@ import io.sluice.config.OverdraftPurpose;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes that a connection, or an object that is open on it, is charged in the node's heap account.
+ * Counts the heap that a connection, or an object that is open on it, uses. The bytes are <em>charged</em>: they count
+ * towards the tenant's heap limit on this node. A protocol calls {@link #refusal} before it creates an object for a
+ * client, and {@link #add} when it has done so.
  *
  * <p><em>Invariants:</em> a charge includes its parts. Closing a charge releases all of its bytes, and later changes to
  * it or its parts do nothing. So nothing stays charged after its connection has ended. <em>Confined to:</em> one event
@@ -22,8 +24,8 @@ public interface HeapCharge {
     String refusal(long moreBytes);
 
     /**
-     * Like {@link #refusal}, but also allows the tenant's overdraft. Use it for something that a client needs even when
-     * its tenant has reached its heap limit.
+     * Like {@link #refusal}, but also allows the tenant's <em>overdraft</em>, a margin beyond its heap limit. Use it
+     * for something that a client needs even when its tenant has reached that limit.
      */
     @Nullable
     String overdraftRefusal(long moreBytes, OverdraftPurpose purpose);

@@ -39,7 +39,8 @@ public record Hold(String limit, String scope) {
     }
 
     /**
-     * Records an event for the tenant about a client that stopped waiting while this hold delayed its publishes.
+     * Adds an entry to the tenant's event log about a client that stopped waiting while this hold delayed its
+     * publishes.
      *
      * @param what a clause that says what the client did
      */

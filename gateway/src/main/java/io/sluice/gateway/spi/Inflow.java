@@ -3,7 +3,9 @@ package io.sluice.gateway.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges a connection for the memory of its buffered input, and stops reading its socket while memory is short.
+ * Applies back-pressure to one connection's input. The protocol reports the bytes that it has read but not yet
+ * processed, and these are <em>charged</em>: they count towards the tenant's share of the node's buffer memory. While
+ * that memory is short, the socket is not read.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -30,8 +32,9 @@ public interface Inflow {
     boolean isWhole();
 
     /**
-     * Returns the maximum size of the next read from the socket. A read is charged only afterwards. Without this limit,
-     * full reads on hundreds of sockets would take a tenant far beyond its share, and end its connections.
+     * Returns the maximum size of the next read from the socket. Bytes can be counted only after they were read.
+     * Without this limit, full reads on hundreds of sockets would take a tenant far beyond its share of memory, and its
+     * connections would be closed.
      */
     int maxReadBytes();
 

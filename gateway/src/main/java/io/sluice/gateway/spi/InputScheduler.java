@@ -3,19 +3,20 @@ package io.sluice.gateway.spi;
 import io.sluice.gateway.memory.ConnectionMemory;
 
 /**
- * Limits the time that one {@link LoopTurn turn} of an event loop spends on the input of one client. The rest of the
- * client's input waits for later turns, so that the event loop serves other clients in between.
+ * Keeps one busy client from monopolizing an event loop. It limits the time that one iteration of the loop, a
+ * {@link LoopTurn turn}, spends on the input of one client. The rest of the client's input waits for later turns, so
+ * that the event loop serves other clients in between.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 public interface InputScheduler {
-    /** One client's share of each turn. */
+    /** One client's time slice in each turn. */
     interface Share {
         /**
          * Returns whether a piece of the client's input may be served now. If so, call {@link #served} afterwards.
          *
-         * <p>The first piece in a turn is always admitted, unless the client's tenant is paused. Most clients send no
-         * more than that, and to stop reading from them would cost more than to serve them.
+         * <p>The first piece in a turn is always admitted, unless the client's tenant is paused. Most clients send only
+         * one piece in a turn, and pausing their sockets would take more CPU time than serving that piece.
          */
         boolean admits();
 

@@ -3,8 +3,9 @@ package io.sluice.gateway.spi;
 import java.util.Set;
 
 /**
- * The properties of a client's protocol that the gateway depends on. {@code ClientChargesIT} measures the heap sizes.
- * The gateway adds them to its own sizes when it charges or refuses a connection, consumer or pull receive.
+ * Describes a client's protocol to the gateway: its special behaviours, its defaults, and the heap that it uses. Each
+ * {@link ClientLink} supplies one. The gateway adds these heap sizes to its own when it counts a connection, consumer
+ * or pull request towards the tenant's heap limit. {@code ClientChargesIT} measures them.
  *
  * @param protocol the protocol's name for people to read, as in its {@link LinkMeters}
  * @param loginSteps the time limit of the login, as a multiple of {@code gateway.connectTimeoutMs}
@@ -12,7 +13,7 @@ import java.util.Set;
  *     {@link ClientConnection#firstPrefetch}
  * @param connectionBytes the heap that the protocol uses for each connection
  * @param consumerBytes the heap that it uses for each consumer
- * @param receiveBytes the heap that it uses for each waiting pull receive
+ * @param receiveBytes the heap that it uses for each pending pull request
  */
 public record LinkTraits(
         String protocol,
@@ -27,8 +28,8 @@ public record LinkTraits(
         /** A client can resume its consumers on another connection. */
         RESUMABLE,
         /**
-         * The protocol checks each MQTT topic against the API key's rules. The gateway then lets it use the whole topic
-         * queue.
+         * The protocol itself checks each MQTT topic against the API key's rules. The gateway therefore lets it use the
+         * whole queue that stores the MQTT topics.
          */
         CHECKS_TOPICS,
         /**
@@ -47,7 +48,7 @@ public record LinkTraits(
          * {@code connections}.
          */
         INTERNAL,
-        /** The connection only settles messages and then ends, so the heap account does not refuse it. */
+        /** The connection only settles messages and then ends, so it is accepted even at the heap limit. */
         ONLY_SETTLES
     }
 

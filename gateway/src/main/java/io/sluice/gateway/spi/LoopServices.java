@@ -3,7 +3,11 @@ package io.sluice.gateway.spi;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.http.HttpServerRequest;
 
-/** The services that the gateway provides to the protocols on one event loop. <em>Confined to:</em> one event loop. */
+/**
+ * The services that the gateway provides to the protocols on one event loop: connections, publishers, frame input and
+ * output, timers and metrics. A protocol receives them in {@link GatewayProtocol#open}. A <em>turn</em> is one
+ * iteration of the event loop. <em>Confined to:</em> one event loop.
+ */
 public interface LoopServices {
     /**
      * Creates the gateway's side of a new connection. The link is not called before the end of the current turn. If the
@@ -71,15 +75,17 @@ public interface LoopServices {
     void execute(Runnable task);
 
     /**
-     * Records an event for a refusal whose reason the protocol cannot send to its client.
+     * Adds an entry to the tenant's event log, for a refusal whose reason the protocol cannot send to its client.
      *
      * @param subject names the client
-     * @param text must be the same for each occurrence of the same problem, so that repeats merge into one event
+     * @param text must be the same for each occurrence of the same problem, so that the occurrences merge into one
+     *     entry
      */
     void reportRefusal(String tenant, String subject, String text);
 
     /**
-     * Records an event for a client that timed out while the node delayed it, for example for a rate limit.
+     * Adds an entry to the tenant's event log, for a client that timed out while the node delayed it, for example
+     * because of a rate limit.
      *
      * @param subject names the client
      * @param text names the cause and the remedy; must be the same for each occurrence of the same problem

@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * accounting and flow control to them. Each operation follows the rules of its frame in docs/reference/protocol.md.
  * Queues are named {@code group/queue}.
  *
+ * <p>A <em>handle</em> is the number of a producer or consumer within its connection. To <em>settle</em> a message is
+ * to ack or nack it: a pushed delivery by its <em>tag</em>, a pulled message by its <em>receipt</em>. A <em>session
+ * state</em> is a set of key-value entries that a shard stores under a client id, such as an MQTT session.
+ *
  * <p>Call the operations through {@link ClientConnection#ask} or {@link ClientConnection#run}, which catch the
  * {@link Refusal} that they may throw. Futures fail only with a refusal. A future completes before any event that
  * results from its operation, and may never complete once the session has ended. <em>Confined to:</em> the connection's
@@ -226,14 +230,14 @@ public interface Operations {
     /**
      * Cancels a scheduled message, or commits or rolls back a prepared one. Such a message is published like any other,
      * with a {@link io.sluice.protocol.Deferral}. Requires the permission to publish to the queue. After
-     * {@code UNAVAILABLE} the decision may have been applied; repeat the call to find out.
+     * {@code UNAVAILABLE} the decision may have been applied; retry the call to find out.
      *
-     * @param token a random number that is the same in each repeat. It keeps a late repeat from affecting a newer
-     *     message with the same id
+     * @param token a random number that is the same in each retry. It keeps a late retry from affecting a newer message
+     *     with the same id
      */
     Future<DeferralOutcome> decide(String queue, String id, Decision decision, long token);
 
-    /** Decides for a client that has no token. A repeat applies to whichever message has the id at that time. */
+    /** Decides for a client that has no token. A retry applies to whichever message has the id at that time. */
     default Future<DeferralOutcome> decide(String queue, String id, Decision decision) {
         return decide(queue, id, decision, ThreadLocalRandom.current().nextLong());
     }
@@ -247,9 +251,9 @@ public interface Operations {
 
     /**
      * Returns overdue prepared messages that this client's API key has published in the queue group under this owner.
-     * The client should decide each of them. No other client gets them until
-     * {@link io.sluice.protocol.Deferral#CHECK_INTERVAL_MS} has passed. The call does not wait for messages, and logs
-     * nothing if none is overdue.
+     * The client should commit or roll back each of them. No other client gets them until
+     * {@link io.sluice.protocol.Deferral#CHECK_INTERVAL_MS} has passed. The call does not wait for messages, and
+     * appends nothing to the Raft log if none is overdue.
      */
     Future<List<DeferredPage.Item>> checkPrepared(String group, String owner, int maxMessages);
 
@@ -273,7 +277,7 @@ public interface Operations {
 
     /**
      * Completes with the lowest offset that a durable subscription has not acked, or with 0 if there is no such
-     * subscription. It costs an operation, and logs nothing.
+     * subscription. It counts towards the tenant's rate limit for operations, and appends nothing to the Raft log.
      *
      * @param stream a partition, or a stream without partitions
      * @param name must not be empty

@@ -3,7 +3,9 @@ package io.sluice.gateway.spi;
 import io.vertx.core.Future;
 
 /**
- * Charges a connection for the output that its socket has not accepted yet. A protocol reports each write to it.
+ * Tracks the output that a connection's socket has not accepted yet, so that a client that does not read cannot fill
+ * the node's memory. A protocol reports each write here, and the bytes are <em>charged</em>: they count towards the
+ * tenant's memory until the socket accepts them. With too much such output, the connection is not {@link #writable}.
  *
  * <p>Output is either a <em>delivery</em> of messages, or a <em>response</em> such as a confirm or an error.
  * <em>Confined to:</em> the connection's event loop.

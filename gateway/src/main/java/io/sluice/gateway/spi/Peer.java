@@ -7,11 +7,13 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * The remote end of a connection, for which the node accounts: its address, its slot among the node's sessions, and its
- * memory.
+ * A client as the node's resource limits see it: its address, its TLS certificates, its slot among the node's sessions,
+ * and the accounts for the memory that is buffered for it. A client with its own socket has a {@link Wire}, which
+ * extends this interface. For other clients, {@link LoopServices#peer} creates a peer.
  *
- * <p>The gateway implements this interface, and a protocol only passes it on. <em>Confined to:</em> the connection's
- * event loop.
+ * <p>The gateway implements this interface. A protocol returns the peer from {@link ClientLink#peer}, and uses it to
+ * <em>charge</em> its buffers, that is, to count them towards the tenant's memory. <em>Confined to:</em> the
+ * connection's event loop.
  */
 public interface Peer {
     /** Returns the client's address without its port, for the limits per address and for logs. */
@@ -31,8 +33,10 @@ public interface Peer {
     }
 
     /**
-     * Counts the client as a session of this tenant. Returns false if the tenant may have no more sessions on this
-     * node.
+     * Counts the client, which is already authenticated, as one session of this tenant. Returns false if the tenant may
+     * have no more sessions on this node.
+     *
+     * @param weight the tenant's weight, which determines its share when the node has few free session slots
      */
     boolean login(long tenantId, int weight);
 
@@ -49,7 +53,10 @@ public interface Peer {
         return 0;
     }
 
-    /** Charges output that the client has not read yet, such as an HTTP response. A negative number releases bytes. */
+    /**
+     * Adds output that the client has not read yet, such as an HTTP response, to the account for unsent output in
+     * {@link #memory}. A negative number releases bytes.
+     */
     default void chargeUnsent(long bytes) {
         memory().unsent().add(bytes);
     }
@@ -61,20 +68,26 @@ public interface Peer {
         return 0;
     }
 
-    /** Returns the account from which a {@code Reservation} takes memory to expand the client's input. */
+    /** Returns the account in which a {@code Reservation} reserves memory to decompress the client's input. */
     default GrowthCharge inputGrowth() {
         return new GrowthCharge(memory().inputGrowth());
     }
 
-    /** Returns the account from which a {@code Reservation} takes memory to expand messages for the client. */
+    /**
+     * Returns the account in which a {@code Reservation} reserves memory to decompress or encode messages for the
+     * client.
+     */
     default GrowthCharge outputGrowth() {
         return new GrowthCharge(memory().outputGrowth());
     }
 
-    /** Returns the account for the client's input that the protocol buffers. */
+    /** Returns the account for buffered input, which stops reading from the client while memory is short. */
     Inflow inflow();
 
-    /** Returns whether the node reads the client's input. While it does not, the client's heartbeats cannot arrive. */
+    /**
+     * Returns whether the node is reading the client's input, and false while reading is paused for back-pressure.
+     * During a pause, the client's heartbeats cannot arrive.
+     */
     boolean isRead();
 
     /**

@@ -1,8 +1,8 @@
 package io.sluice.gateway.spi;
 
 /**
- * Applies the limit rules of queue groups, queues and API keys to the publishes of one client. <em>Confined to:</em>
- * the connection's event loop.
+ * Applies <em>limit rules</em> to the publishes of one client. A limit rule is a rate limit for one queue group, queue
+ * or API key, in addition to the tenant's own rate limits. <em>Confined to:</em> the connection's event loop.
  */
 public interface PublishRules {
     /**

@@ -60,17 +60,23 @@ public final class Refusal extends RuntimeException {
         return new Refusal(failed.code(), failed.explanation(), 0, failed.cause());
     }
 
-    /** Returns whether the heap account caused the refusal. That lasts until the tenant frees some heap. */
+    /** Returns whether the tenant's heap limit caused the refusal. That lasts until the tenant frees some heap. */
     public boolean lacksHeap() {
         return why == RefusalCause.NO_HEAP;
     }
 
-    /** Returns whether the batch may already be stored, and its producer's history has been evicted since. */
+    /**
+     * Returns whether the shard has evicted the producer's history of sequence numbers, so that it cannot detect
+     * whether it has already stored the batch.
+     */
     public boolean isOfEvictedProducer() {
         return why == RefusalCause.EVICTED_PRODUCER;
     }
 
-    /** Returns whether the shard has repeated an earlier rejection, of which it recorded only the code. */
+    /**
+     * Returns whether this is the rejection of a retransmitted message, for which the shard had recorded only the error
+     * code and not the cause.
+     */
     public boolean lacksCause() {
         return why == RefusalCause.REJECTED_BEFORE;
     }
@@ -86,9 +92,7 @@ public final class Refusal extends RuntimeException {
         return cause -> is(cause, code) ? instead.get() : Future.failedFuture(cause);
     }
 
-    /**
-     * Returns the refusal for any use of scheduled or prepared messages while the format version does not allow them.
-     */
+    /** Returns the refusal for any use of scheduled or prepared messages until the cluster enables them. */
     public static Refusal deferralsTooNew() {
         return of(
                 ErrorCode.FORBIDDEN,

@@ -11,8 +11,8 @@ public interface RequestReceiver {
     /**
      * Called when the whole request has arrived. The protocol responds to it, now or later.
      *
-     * @param body the gateway charges it until this method returns. The protocol must charge what it keeps to the
-     *     {@link Peer}'s {@link Inflow}
+     * @param body the gateway accounts for its memory until this method returns. The protocol must report what it keeps
+     *     longer to the {@link Peer}'s {@link Inflow}
      */
     void end(Buffer body);
 }

@@ -3,8 +3,10 @@ package io.sluice.gateway.spi;
 import io.sluice.queuegroups.api.command.ReturnReason;
 
 /**
- * The {@linkplain ReturnReason return reasons} that a protocol may give for a requeue. Adapters name them by this type,
- * because they must not import the commands of the log. The other reasons belong to the gateway's core.
+ * The reasons that a protocol may give when it requeues a message. The reason decides whether the requeue counts as a
+ * failed delivery. Each constant stands for the {@link ReturnReason} of the same name, which documents it. Adapters
+ * need this type because they must not import the shards' commands. Only the gateway itself uses the other return
+ * reasons.
  */
 public enum RequeueReason {
     NONE(ReturnReason.NONE),
@@ -20,7 +22,7 @@ public enum RequeueReason {
         this.logged = logged;
     }
 
-    /** Returns the reason as the commands of the log name it. */
+    /** Returns the reason as it is stored in the Raft log. */
     public ReturnReason logged() {
         return logged;
     }

@@ -10,9 +10,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads streams by offset, for a protocol whose clients track their own offsets. It needs no subscription, and applies
- * the tenant's rate limits, fair queuing and memory limits. Offsets begin at 1. Futures fail only if the session ends.
- * Calls that wait for the same stream share one request to its shard, so a protocol needs no polling of its own.
+ * Reads streams by offset, like a Kafka fetch, for a protocol whose clients track their own offsets. It needs no
+ * subscription, and applies the tenant's rate limits, fair queuing and memory limits. The caller supplies a
+ * {@link Sink}, which converts the messages into the client's format. Offsets begin at 1. Futures fail only if the
+ * session ends. Calls that wait for the same stream share one request to its shard, so a protocol needs no polling of
+ * its own.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */

@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 
 /**
- * A client's TCP socket or WebSocket. The gateway handles TLS, the limits before the login, pings, and the memory of
+ * A client's TCP socket or WebSocket, as a protocol sees it. The gateway accepts the connection, and passes the wire to
+ * {@link LoopProtocol#accept}. The gateway also handles TLS, the limits before the login, pings, and the memory of
  * incomplete WebSocket messages.
  *
  * <p><em>Confined to:</em> the connection's event loop.

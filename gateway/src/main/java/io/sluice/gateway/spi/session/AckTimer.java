@@ -6,26 +6,29 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Times out a consumer's oldest unacked message. It counts only the time in which the client can work on that message,
- * so the timer restarts
+ * Enforces a consumer's ack timeout on its oldest unacked message. It counts only the time in which the client can work
+ * on that message, so the timer restarts
  *
  * <ul>
  *   <li>when another message becomes the oldest;
  *   <li>when the client settles an earlier message, which had already been requeued;
- *   <li>while a hold delays the client, for at most {@link #MAX_HELD_TIMEOUTS} timeouts or {@link #MIN_HELD_MS},
- *       whichever is longer.
+ *   <li>while the node delays the client (a <em>hold</em>, such as a rate limit), for at most
+ *       {@link #MAX_HELD_TIMEOUTS} timeouts or {@link #MIN_HELD_MS}, whichever is longer.
  * </ul>
  *
  * <p>After a timeout the client may still be busy with the late message, so no other message times out during a
- * <em>grace period</em>. A client that settles nothing gets only one grace period. <em>Confined to:</em> one event
- * loop.
+ * <em>grace period</em> of up to {@link #GRACE_TIMEOUTS} timeouts. A client that settles nothing gets only one grace
+ * period. <em>Confined to:</em> one event loop.
  */
 public final class AckTimer {
     public static final int GRACE_TIMEOUTS = 5;
     public static final int MAX_HELD_TIMEOUTS = 10;
     public static final int MIN_HELD_MS = 60_000;
 
-    /** The longest delay of one timer. Timers cannot be cancelled, and keep their connection in memory. */
+    /**
+     * The longest delay of one scheduled check. A scheduled task cannot be cancelled, so a longer delay would keep a
+     * closed connection in memory.
+     */
     private static final int STEP_MS = 1_000;
 
     private static final long NO_GRACE = Long.MIN_VALUE;
@@ -111,7 +114,7 @@ public final class AckTimer {
      * Begins the grace period, because the timed-out message is being requeued. Call it before {@link #watch}.
      *
      * @param blocksKey whether the client's work on that message can block further messages, even while it settles
-     *     others
+     *     others. If so, only the settlement of that message ends the grace period early
      */
     public void beginGrace(boolean blocksKey) {
         if (settledSinceGrace) {

@@ -22,8 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends the batches of one client to streams, and reports their offsets. It has one producer for each queue group. It
- * buffers no batches, so the adapter must call {@link #isReady} before each append.
+ * Appends whole batches of one client to streams, as a Kafka produce request does, and reports their offsets. It opens
+ * one producer for each queue group. It buffers no batches, so the adapter must call {@link #isReady} before each
+ * append. A batch is ready when its producer has <em>credit</em>, that is, space in its flow control window, and the
+ * rate limits admit it.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -59,7 +61,7 @@ public final class AdapterAppender {
         /**
          * Called if the batch was refused. {@code CONFLICT} means that the stream expects another sequence number, and
          * {@code ALREADY_EXISTS} that the epoch is outdated. After {@code UNAVAILABLE} or {@code INTERNAL} the batch
-         * may be stored; repeat it with the same stamp to find out.
+         * may be stored; retry it with the same producer id, epoch and sequence number to find out.
          */
         void refused(Refusal refusal);
     }
@@ -119,6 +121,7 @@ public final class AdapterAppender {
     /**
      * Returns whether credit and rate limits allow a batch now. If not, the listener is notified later.
      *
+     * @param claim the throttling state that all batches of the client's request share
      * @param bytes an estimate of the batch's size
      */
     public boolean isReady(QueueAddress partition, Claim claim, int count, long bytes) {
@@ -176,13 +179,19 @@ public final class AdapterAppender {
     /**
      * Appends a batch. Call it only directly after {@link #isReady} returned true.
      *
+     * @param stamp the producer id, epoch and sequence number by which the stream detects a duplicate
      * @param messages in wire form; the caller must not modify them afterwards
      */
     public void append(QueueAddress partition, Stamp stamp, int count, ByteBuffer messages, Appended outcome) {
         append(partition, stamp, null, count, messages, outcome);
     }
 
-    /** Appends a batch of a link between tenants, under the same conditions. Its confirm has no offset. */
+    /**
+     * Appends a batch that was copied from another tenant's stream, under the same conditions. Its confirm has no
+     * offset.
+     *
+     * @param step advances the stored offset up to which that stream has been copied, atomically with the batch
+     */
     public void append(QueueAddress partition, LinkStep step, int count, ByteBuffer messages, Appended outcome) {
         append(partition, null, step, count, messages, outcome);
     }

@@ -5,8 +5,9 @@ import io.sluice.protocol.ErrorCode;
 import java.nio.ByteBuffer;
 
 /**
- * The callbacks through which an {@link AdapterSession} notifies its adapter. Once the session has ended, only
- * {@link #close}, {@link #aborting} and {@link #abort} are called.
+ * The callbacks through which an {@link AdapterSession} notifies its adapter about one client. An <em>adapter</em>
+ * implements another broker's protocol, such as AMQP or Kafka. Once the session has ended, only {@link #close},
+ * {@link #aborting} and {@link #abort} are called.
  */
 public interface AdapterClient {
     default void loggedIn() {}
@@ -19,24 +20,33 @@ public interface AdapterClient {
 
     default void sessionStateLost(ErrorCode code, String reason) {}
 
-    /** Called when too many publishes wait for credit, and when that has ended. The callback must not publish. */
+    /**
+     * Called with true when too many publishes are buffered, so that the adapter must stop reading them from its
+     * client, and with false when it may continue. The callback must not publish.
+     */
     default void publisherFull(boolean full) {}
 
     default void replied(long number, ByteBuffer message) {}
 
     default void heartbeatDue() {}
 
-    /** See {@link ClientLink#awaitsRenewal}. */
+    /**
+     * Called when the client's token has expired. Returns whether the connection may stay open for a renewal; see
+     * {@link ClientLink#awaitsRenewal}.
+     */
     default boolean awaitsRenewal() {
         return false;
     }
 
-    /** See {@link ClientLink#isStoring}. */
+    /**
+     * Returns whether the client has sent messages that are not stored yet, and that it would not send again after a
+     * disconnect; see {@link ClientLink#isStoring}.
+     */
     default boolean isStoring() {
         return false;
     }
 
-    /** See {@link ClientLink#close}. */
+    /** Writes the buffered output, and then closes the connection; see {@link ClientLink#close}. */
     void close();
 
     default void aborting() {}

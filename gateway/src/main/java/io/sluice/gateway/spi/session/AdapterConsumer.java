@@ -16,8 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An adapter's handle for one open consumer. It passes on the deliveries, settles them, and changes the prefetch. Once
- * the consumer is closing, settlements of its messages are ignored.
+ * One open consumer as an adapter uses it. {@link AdapterSession#subscribe} creates it. It passes deliveries to the
+ * adapter, settles (acks or nacks) them by their delivery tags, and changes the prefetch. A settlement is
+ * <em>applied</em> once the shard has processed it. Once the consumer is closing, settlements of its messages are
+ * ignored.
  */
 public final class AdapterConsumer {
     public final Operations.SubscribeResult granted;
@@ -37,7 +39,7 @@ public final class AdapterConsumer {
     private long settleCount;
     private long appliedCount;
     private int prefetchChanges;
-    /** The first tag of the consecutive acks that wait for the end of the turn; 0 if none wait. */
+    /** The first tag of the consecutive acks that wait for the end of the event loop iteration; 0 if none wait. */
     private long firstAck;
 
     private long lastAck;
@@ -109,12 +111,18 @@ public final class AdapterConsumer {
         control().ifPresent(core -> core.failUnsettledAtEnd(() -> session.isSentAway() ? 0 : writtenTag));
     }
 
-    /** See {@link ConsumerControl.AckTiming#grantGrace}. */
+    /**
+     * Keeps the queue's ack timeout from expiring for this long, because the adapter's own timeout has just requeued a
+     * message; see {@link ConsumerControl.AckTiming#grantGrace}.
+     */
     public void grantGrace(long ms) {
         control().ifPresent(core -> core.ackTiming().grantGrace(ms));
     }
 
-    /** See {@link ConsumerControl#sharePrefetch}. */
+    /**
+     * Makes this consumer share a prefetch count with others, and returns the id of the shared prefetch; see
+     * {@link ConsumerControl#sharePrefetch}.
+     */
     public long sharePrefetch(long id, int count) {
         return control().map(core -> core.sharePrefetch(id, count)).orElse(id);
     }
@@ -150,7 +158,7 @@ public final class AdapterConsumer {
         }
     }
 
-    /** Acks a tag at the end of the turn, in one range with consecutive tags. */
+    /** Acks a tag at the end of this iteration of the event loop, in one range with consecutive tags. */
     public void ackSoon(long tag) {
         if (firstAck == 0 || tag != lastAck + 1) {
             flushAcks();

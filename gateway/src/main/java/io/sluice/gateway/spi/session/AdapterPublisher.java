@@ -15,8 +15,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes for the client of an {@link AdapterSession}, and tracks each publish until it has an outcome. The id of
- * each {@link BufferedPublish} must be the {@link Outcome} that receives its result.
+ * Publishes for the client of an {@link AdapterSession}, and tracks each publish until it is confirmed or rejected. The
+ * id of each {@link BufferedPublish} must be the {@link Outcome} that receives that result.
+ *
+ * <p>A publish is buffered until its producer has <em>credit</em>, that is, space in its flow control window. When the
+ * buffer is full, {@link #publish} makes the adapter stop reading from its client, whereas {@link #publishOrRefuse}
+ * refuses the message.
  */
 public final class AdapterPublisher implements BufferedPublishers.Callbacks {
     /** The limits of the buffer for {@link #publishOrRefuse}. */
@@ -114,8 +118,8 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
     }
 
     /**
-     * Returns whether a hold still delays the last publishes of a client that has disconnected. Returns false once
-     * {@link Hold#MAX_MS} has passed since the first call.
+     * Returns whether a rate limit or memory shortage still delays the last publishes of a client that has
+     * disconnected. Returns false once {@link Hold#MAX_MS} has passed since the first call.
      */
     public boolean isDrainHeld() {
         long nowNs = session.services.timers().nowNs();
@@ -128,7 +132,7 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
         return openBytes;
     }
 
-    /** Completes when all publishes have their outcomes: at once, or at the end of a turn. */
+    /** Completes when all publishes have their outcomes: at once, or at the end of an event loop iteration. */
     public Future<Void> idle() {
         if (openBytes == 0) {
             return Future.succeededFuture();

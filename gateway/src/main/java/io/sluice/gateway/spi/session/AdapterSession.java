@@ -26,8 +26,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The gateway session of one client of an adapter, from its login to its end. It provides the client's requests,
- * publisher and consumers, and routes each event of the gateway to one of them or to the {@link AdapterClient}.
+ * An adapter's access to the gateway for one client, from its login to its end. An <em>adapter</em> implements another
+ * broker's protocol, such as AMQP or Kafka. The session provides the client's requests, publisher and consumers, and
+ * routes each event of the gateway to one of them or to the {@link AdapterClient}.
  */
 public final class AdapterSession {
     private static final int LINGER_MS = 300;
@@ -142,8 +143,9 @@ public final class AdapterSession {
     }
 
     /**
-     * Runs the last step of a disconnect after {@code answered} has completed and the turn has ended, so that publishes
-     * get their outcomes and these are written. The step also runs after a timeout, so it may run twice.
+     * Runs the last step of a disconnect after {@code answered} has completed, at the end of that iteration of the
+     * event loop. So pending publishes get their outcomes, and these are written to the client. If {@code answered} is
+     * not complete yet, the step also runs after {@link #FINISH_MS}, so it may run twice.
      */
     public void finish(Future<?> answered, Runnable last) {
         if (!answered.isComplete()) {
@@ -168,7 +170,7 @@ public final class AdapterSession {
     }
 
     /**
-     * Records an event if a hold delays the client's publishes.
+     * Adds an entry to the tenant's event log if a rate limit or memory shortage delays the client's publishes.
      *
      * @param what a clause that says what the client did
      */

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Collects the publishes and settlements of a client's transaction, and builds the one batch that commits them. Direct
- * replies do not pass through the log, so they are sent after the batch's confirm. A method throws a {@link Refusal} if
- * the transaction exceeds a limit.
+ * Collects the publishes, acks and nacks of a client's AMQP transaction in the gateway, and builds the one atomic batch
+ * that commits them. A <em>direct reply</em> goes straight to the requesting connection and not through the Raft log,
+ * so it cannot be part of that batch, and is sent after the batch's confirm. A method throws a {@link Refusal} if the
+ * transaction exceeds a limit.
  */
 public final class AdapterTransaction {
     private static final int REPLY_BYTES = 128;
@@ -72,7 +73,8 @@ public final class AdapterTransaction {
 
     private void reserve(int bytes) {
         checkLimit("bytes", bufferedBytes + bytes, session.maxPublishBytes());
-        // Without memory the socket would not be read, and the commit that frees it could never arrive.
+        // Refuse instead of waiting for memory: while the client waits, its socket is not read, so the commit that
+        // would free the memory could never arrive.
         if (session.uncommittedBytes > BatchSender.MAX_BUFFERED_BYTES
                 && !session.peer.inflow().hasRoomFor(bufferedBytes + bytes)) {
             throw refusal("the tenant's clients use too much of the node's memory");

@@ -23,23 +23,35 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Appends the messages of one client to streams in order, and reports their offsets. It is for protocols whose clients
- * have no sequence numbers. Each partition has a <em>lane</em>, which joins its waiting appends into one batch. A
- * <em>patient</em> append is one whose client would not receive a refusal, so it waits longer.
+ * Appends the messages of one client to streams in order and without duplicates, and reports their offsets. The Pulsar
+ * and RocketMQ adapters use it. It acts as an idempotent Kafka producer on behalf of the client, with producer ids and
+ * sequence numbers of its own.
  *
- * <p><em>Invariants:</em> a lane has at most one batch in flight, and retries it with the same stamp. So a retry
- * neither duplicates nor reorders messages. <em>Confined to:</em> the connection's event loop.
+ * <p>Each partition has a <em>lane</em>: a queue of waiting appends, which are joined into batches. An append that
+ * waits for too long fails, so that its client can retry. An append is <em>patient</em> if no client would receive that
+ * failure, as with a one-way send. It may wait in its lane for up to {@link Hold#MAX_MS}.
+ *
+ * <p><em>Invariants:</em> a lane has at most one batch in flight, and retries it with the same producer id and sequence
+ * number. So a retry neither duplicates nor reorders messages. <em>Confined to:</em> the connection's event loop.
  */
 public final class AppendLanes implements AdapterAppender.Listener {
-    /** How long an append waits for a rate, unless it is patient. */
+    /** How long an append may wait in its lane while a rate limit throttles the lane, unless it is patient. */
     public static final int MAX_THROTTLE_MS = 1_000;
 
-    /** How long an append waits for an unavailable shard. That is longer than an election takes. */
+    /**
+     * How long a lane retries after its first temporary refusal, which is longer than a leader election takes. It is
+     * also how long an append that is not patient may wait in a lane that is not throttled. For appends that are not
+     * patient, {@link #clientLeft} shortens both times.
+     */
     public static final int MAX_OUTAGE_MS = 10_000;
 
+    /** Above this size of the waiting appends in all lanes, the caller must stop reading from its client. */
     private static final int MAX_WAITING_BYTES = 1 << 20;
 
-    /** The most that a lane stores with one fsync. Three default batches of Pulsar's clients fit into it. */
+    /**
+     * The size up to which appends are joined into one batch, which is stored with one fsync. A single larger append is
+     * sent alone. Three default batches of Pulsar's clients fit into it.
+     */
     private static final int MAX_JOINED_BYTES = 512 << 10;
 
     private static final int APPEND_BYTES = 256;
@@ -88,8 +100,8 @@ public final class AppendLanes implements AdapterAppender.Listener {
      * ended.
      *
      * @param messages in wire form; the caller must not modify them afterwards
-     * @param patient whether they wait up to {@link Hold#MAX_MS} for a rate limit, because no client would receive a
-     *     refusal
+     * @param patient whether they may wait in their lane for up to {@link Hold#MAX_MS}, because no client would receive
+     *     a refusal. {@link #MAX_OUTAGE_MS} still limits their retries
      */
     public Future<Long> append(QueueAddress partition, int count, ByteBuffer messages, boolean patient) {
         Lane lane = lanes.get(partition);
@@ -217,7 +229,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         final QueueAddress address;
         final ArrayDeque<Append> waiting = new ArrayDeque<>(2);
 
-        /** The appends that have a stamp, and no outcome yet. */
+        /** The appends of the current batch. They have been sent at least once, and have no outcome yet. */
         List<Append> batch = List.of();
 
         private Claim claim = new Claim();
@@ -225,6 +237,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         private int sequence;
         private boolean inFlight;
         private boolean backsOff;
+        /** Whether an attempt has failed in such a way that the stream may have stored the batch. */
         private boolean inDoubt;
         private long throttledMs = Long.MIN_VALUE;
         private long deadlineMs = Long.MAX_VALUE;
@@ -262,7 +275,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
             return true;
         }
 
-        /** Joins only what the rates admit now, since a larger batch would be stored on credit. */
+        /** Joins only as many appends as the rate limits admit now, but at least one. */
         private List<Append> nextBatch() {
             BatchLimit room = waiting.size() == 1 ? new BatchLimit(0, 0) : appender.batchLimit(address);
             long maxBytes = Math.min(room.bytes(), Math.min(MAX_JOINED_BYTES, session.maxPublishBytes()));
@@ -309,7 +322,10 @@ public final class AppendLanes implements AdapterAppender.Listener {
             failed(refusal);
         }
 
-        /** Charges the batch between two attempts. The gateway charges it only while it is in flight. */
+        /**
+         * Counts the memory of a refused batch until its next attempt. The gateway counts it only while it is in
+         * flight.
+         */
         private void chargeRefused(long bytes) {
             session.peer.inflow().charge(bytes - refusedBytes);
             refusedBytes = bytes;
@@ -327,7 +343,8 @@ public final class AppendLanes implements AdapterAppender.Listener {
                 return;
             }
             if (inDoubt) {
-                // The stream may have used up the stamp.
+                // The stream may have stored this batch, and would then treat a new batch with the same producer id and
+                // sequence number as a duplicate.
                 producerId = newProducerId();
                 sequence = 0;
             }

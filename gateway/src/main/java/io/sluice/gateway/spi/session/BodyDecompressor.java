@@ -9,8 +9,9 @@ import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decompresses the message bodies that producers send, after reserving the memory for them. <em>Confined to:</em> one
- * event loop.
+ * Decompresses the message bodies that an adapter's clients publish. A small body can expand to a huge one, so it first
+ * takes a {@link Reservation} of the tenant's memory. If the decompressed size is unknown, it guesses, and tries again
+ * with a larger reservation when the result does not fit. <em>Confined to:</em> one event loop.
  */
 public final class BodyDecompressor {
 
@@ -25,9 +26,9 @@ public final class BodyDecompressor {
     private final ScratchBytes<Refusal> scratch = new ScratchBytes<>(BodyDecompressor::tooLarge);
 
     /**
-     * Completes with the decompressed body, which the caller must charge at once. While the call waits for memory, no
-     * further request of the client is read. It fails with a {@link Refusal} whose code is {@code TOO_LARGE} or
-     * {@code BAD_FRAME}.
+     * Completes with the decompressed body. The reservation has ended by then, so the caller must count the body
+     * towards the tenant's memory at once. While the call waits for memory, no further request of the client is read.
+     * It fails with a {@link Refusal} whose code is {@code TOO_LARGE} or {@code BAD_FRAME}.
      */
     public Future<byte[]> plain(SocketAdapterClient link, Codec codec, byte[] body, int maxBytes) {
         return plain(link, codec, body, Math.max(MIN_ROOM_BYTES, (long) LIKELY_RATIO * body.length), maxBytes);
@@ -70,7 +71,7 @@ public final class BodyDecompressor {
     /**
      * Reserves memory, and pauses the client's input while it waits.
      *
-     * @param bufferedBytes the size of the request, which is charged during the wait
+     * @param bufferedBytes the size of the request, which counts towards the tenant's memory during the wait
      */
     private static Future<Reservation> reserve(SocketAdapterClient link, int bytes, int bufferedBytes) {
         Future<Reservation> room = Reservation.awaitInput(link.wire, bytes);

@@ -1,14 +1,17 @@
 package io.sluice.gateway.spi.session;
 
 /**
- * Adjusts a consumer's prefetch to the credit that its client grants, with one change in flight at a time.
+ * Translates the <em>credit</em> that a client grants, such as AMQP 1.0 link credit or Pulsar permits, into the
+ * <em>prefetch</em> of its consumer. Credit counts the messages that may yet be sent, while a prefetch limits the
+ * unsettled ones.
  *
- * <p>Credit counts messages that are yet to be sent, while prefetch counts unsettled ones. Each change is a log entry,
- * so the prefetch only rises, in large steps. When delivered messages wait for credit, the prefetch is
- * <em>withdrawn</em>: it is set to 0, and then those messages are released.
+ * <p>Each change of the prefetch is appended to the Raft log. To keep changes rare, the prefetch is raised in large
+ * steps, and is not lowered as credit is used. So the shard may deliver more messages than the client has credit for,
+ * and the adapter buffers them. If they stay buffered, the prefetch is <em>withdrawn</em>: it is set to 0, and then
+ * those messages are released to their queue.
  *
- * <p>A <em>drain</em> is a client's request to be notified when no message is ready. It is complete when an unchanged
- * prefetch has passed through the log, and no message has arrived meanwhile.
+ * <p>A <em>drain</em> is a client's request to be notified when no message is ready. To find that out, this class sends
+ * the current prefetch to the shard again. If no message arrives before the response, the drain is complete.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -19,14 +22,14 @@ public final class CreditPrefetch {
     private static final int MAX_BYTES = 1 << 30;
 
     /**
-     * With a prefetch of at least this size, acks may wait to share a log write with publishes. Only the first few
+     * With a prefetch of at least this size, acks may wait to share a Raft log write with publishes. Only the first few
      * consumers of a connection start with it.
      */
     private static final int AMPLE_BYTES = 1 << 20;
 
     private static final int AMPLE_CONSUMERS = 2;
 
-    /** The time that the leader gets for its selector scan, before a drain concludes that no message is ready. */
+    /** How long a drain waits for the shard's leader to test messages against the consumer's selector. */
     private static final int SELECTOR_SCAN_MS = 100;
 
     private final Receiver consumer;
@@ -113,7 +116,7 @@ public final class CreditPrefetch {
         review();
     }
 
-    /** Schedules an adjustment of the prefetch for the time after this turn's settlements have been sent. */
+    /** Schedules an adjustment of the prefetch, after the settlements of this event loop iteration have been sent. */
     public void review() {
         if (!scheduled) {
             scheduled = true;

@@ -17,8 +17,9 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decompresses a client's input. No codec uses a window apart from the output, so the output's limit is also the limit
- * of the memory. The caller reserves that memory first. The checksums of gzip and LZ4 are not verified.
+ * Decompresses a client's input into a {@link ScratchBytes} buffer with a size limit. No codec allocates a separate
+ * history window of a size that the input chooses, so the output's limit also limits the memory that the input can use.
+ * The caller reserves that memory first. The checksums of gzip and LZ4 are not verified.
  *
  * <p><em>Confined to:</em> one thread.
  */
@@ -170,7 +171,8 @@ public final class Decompressor {
 
     private <E extends Exception> void zstd(ByteBuffer in, ScratchBytes<E> out) throws E, DataFormatException {
         checkZstdFrames(in.duplicate().order(ByteOrder.LITTLE_ENDIAN));
-        // Java's frames do not state their size. A stream would allocate whatever window the frame asks for.
+        // The frames of Java clients do not state their decompressed size, so it is guessed. A streaming decoder would
+        // need no guess, but would allocate whatever window size the frame requests.
         long guessBytes = Math.max(STEP_BYTES, (long) LIKELY_RATIO * in.remaining());
         while (!zstdFits(in, out, (int) Math.min(guessBytes, out.roomBytes()))) {
             out.checkRoom(guessBytes + 1);

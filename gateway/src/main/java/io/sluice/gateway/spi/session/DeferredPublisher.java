@@ -10,9 +10,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the scheduled and prepared messages of one connection, and retries them during an election. A retry creates
- * no duplicate: if an earlier attempt was stored, the shard refuses the same message id. <em>Confined to:</em> the
- * connection's event loop.
+ * Publishes the <em>deferred</em> messages of one connection: scheduled messages, which are delivered at a later time,
+ * and prepared messages, which wait for a commit. It retries them after a temporary refusal, such as during a leader
+ * election. A retry creates no duplicate: if an earlier attempt was stored, the shard refuses the same message id, and
+ * that counts as success. <em>Confined to:</em> the connection's event loop.
  */
 public final class DeferredPublisher {
     private static final int RETRY_MS = 100;
@@ -41,8 +42,9 @@ public final class DeferredPublisher {
     /**
      * Publishes a message. Completes when it is stored, or fails with a {@link Refusal}.
      *
-     * @param message in wire form, with its deferral
-     * @param patient whether the message waits, in order, for as long as a rate limit requires
+     * @param message in wire form, with its {@link io.sluice.protocol.Deferral}
+     * @param patient whether the message waits, in order, for as long as a rate limit requires, instead of being
+     *     refused
      */
     public Future<Void> publish(QueueAddress queue, ByteBuffer message, boolean patient) {
         Attempts attempts = new Attempts(queue, message, patient);
@@ -100,8 +102,9 @@ public final class DeferredPublisher {
         }
 
         /**
-         * Returns for how long to retry after this refusal. {@code THROTTLED} without a hold is retried, because a
-         * publish that finds no credit gets that code also when its shard has no leader.
+         * Returns for how long to retry after this refusal. {@code THROTTLED} is retried briefly if no rate limit or
+         * memory shortage explains it. Its cause may then be an election: while a shard has no leader, its producers
+         * get no publish credit, and that is reported with the same code.
          */
         private int patienceMs(Refusal refusal) {
             boolean isHeld = refusal.ofRate || session.core.publishHold() != null;

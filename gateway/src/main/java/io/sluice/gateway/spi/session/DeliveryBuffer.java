@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * Buffers, in order, the deliveries that the protocol's flow control does not yet allow to be sent. They are charged to
- * the client as unsent output.
+ * Buffers, in order, the deliveries that the protocol's flow control does not yet allow to be sent to the client. They
+ * count towards the tenant's memory as unsent output. Deliveries arrive in <em>runs</em>, which are messages with
+ * consecutive tags in one buffer, and can be taken out one message at a time.
  *
  * @param <T> the adapter's object for a consumer
  */
@@ -18,7 +19,7 @@ public final class DeliveryBuffer<T> {
     private final Peer peer;
     /** The next message of each run. */
     private final ArrayDeque<Delivery<T>> runs = new ArrayDeque<>(1);
-    /** How many runs at the head of the buffer have been copied and charged. */
+    /** How many runs at the head of the buffer have been copied, and counted towards the tenant's memory. */
     private int copiedCount;
 
     /**
@@ -48,7 +49,7 @@ public final class DeliveryBuffer<T> {
 
     /**
      * Adds a run, and calls {@code pump}, which takes the messages that can be sent now. The rest is copied, because a
-     * run may be a view of a whole log entry.
+     * run may be a slice of a large Raft log entry, and would keep all of it in memory.
      */
     public void add(T to, Run run, Runnable pump) {
         runs.add(new Delivery<>(to, run, run.messages().position(), run.firstTag()));

@@ -2,7 +2,10 @@ package io.sluice.gateway.spi.session;
 
 import java.nio.ByteBuffer;
 
-/** Computes an upper limit for the size of stored messages as JSON or XML, before that text is created. Stateless. */
+/**
+ * Computes an upper limit for the size of stored messages as JSON or XML, so that memory can be reserved before that
+ * text is created. Stateless.
+ */
 public final class EscapedText {
     /** The longest escape for one byte. */
     public static final int MAX_GROWTH = 6;

@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs the requests of one connection, and retries those that are throttled or fail during an election. Protocols such
- * as AMQP and MQTT have no response that means "try again". A request is retried for up to {@link Hold#MAX_MS} because
- * of a rate limit, and for 20 s for other causes.
+ * Runs an adapter's requests to the gateway for one connection, and retries those that are throttled or fail during a
+ * leader election. The client cannot do that, because protocols such as AMQP and MQTT have no response that means "try
+ * again". A request is retried for up to {@link Hold#MAX_MS} because of a rate limit, and for 20 s for other causes.
  */
 public final class GatewayRequests {
     private static final long RETRY_PERIOD_NS = TimeUnit.SECONDS.toNanos(20);
@@ -66,7 +66,10 @@ public final class GatewayRequests {
         return response.future();
     }
 
-    /** Sends a direct reply. Completes when the requesting connection has received it, or has ended. */
+    /**
+     * Sends a reply straight to the connection that has this address, as with RabbitMQ's direct reply-to. Completes
+     * when that connection has received it, or has ended.
+     */
     public Future<Void> reply(String address, ByteBuffer message) {
         return askOnce(session -> session.reply(address, message, true));
     }

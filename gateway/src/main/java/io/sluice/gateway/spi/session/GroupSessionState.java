@@ -35,12 +35,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A coordinator's access to the session state that stores one consumer group. It claims the session state through an
- * internal connection, and keeps a copy of its entries.
+ * The storage of one Kafka or RocketMQ consumer group, as its group coordinator uses it. The group's offsets and
+ * metadata are key-value entries in a shard, called a <em>session state</em>. This class <em>claims</em> the session
+ * state through an internal connection, which makes it the only writer. It keeps a copy of the entries in memory, and
+ * sends writes to the shard, split or combined into changes of limited size.
  *
  * <p><em>Invariants:</em> the claim fences every earlier coordinator. Writes take effect in order. The copy contains
- * only confirmed writes and staged offsets. This object ends as soon as the outcome of a write is unknown. <em>Confined
- * to:</em> one event loop.
+ * only confirmed writes, and <em>staged</em> offsets, which a Kafka transaction will commit or abort. This object ends
+ * as soon as the outcome of a write is unknown. <em>Confined to:</em> one event loop.
  */
 public final class GroupSessionState implements AdapterClient {
     public static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
@@ -64,12 +66,15 @@ public final class GroupSessionState implements AdapterClient {
     private final ArrayDeque<Piece> pieces = new ArrayDeque<>(2);
 
     /**
-     * How many pieces must still be sent one by one. A change that combined them was refused as too large, but most of
-     * them may need no additional space.
+     * How many pieces must still be sent one by one. A change that combined them would have exceeded the size limit of
+     * the session state. Sent alone, those that only overwrite entries can still succeed.
      */
     private int singleCount;
 
-    /** The entries that are sent with each change, and that identify the claim from which the copy was made. */
+    /**
+     * The entries that identify this claim. Each change carries them, so that the shard refuses the changes of a
+     * coordinator that has been replaced.
+     */
     private Map<String, String> fence = Map.of();
 
     private boolean awaitsResponse = true;
@@ -81,7 +86,7 @@ public final class GroupSessionState implements AdapterClient {
     private int readCount;
     private boolean exact = true;
 
-    /** The steps of transactions that have no response yet. */
+    /** The steps of Kafka transactions that have no response yet. */
     private final Set<Promise<StepOutcome>> steps = new HashSet<>(0);
 
     /** A part of a write that fits into one change. */
@@ -154,8 +159,8 @@ public final class GroupSessionState implements AdapterClient {
     }
 
     /**
-     * Starts the timeout for a response. The request has already been charged, so its wait for the tenant's rate limit
-     * is known, and extends the timeout.
+     * Starts the timeout for a response. The request has already been counted towards the tenant's rate limit for
+     * operations, so the time for which it is throttled is known, and extends the timeout.
      */
     private void awaitAnswer() {
         timeoutLeftMs = TIMEOUT_MS + Math.min(MAX_HELD_MS, gateway.core.operationsPauseMs());
@@ -183,8 +188,9 @@ public final class GroupSessionState implements AdapterClient {
     }
 
     /**
-     * Runs {@code copy} after a {@link #barrier}. Reads that wait together make their copies at the same time, so each
-     * is charged to the heap account in advance. Small reads, and a read that is the only one, are never refused.
+     * Runs {@code copy}, which builds a response from the entries, after a {@link #barrier}. Reads that wait together
+     * build their responses at the same time, so the heap for each is reserved in advance. A read fails with
+     * {@link Failure#BUSY} if that heap is not available, unless it is small or the only read.
      */
     public <T> Future<T> read(long storedBytes, Supplier<Future<T>> copy) {
         long bytes = 2 * storedBytes;
@@ -283,6 +289,7 @@ public final class GroupSessionState implements AdapterClient {
         return pieces.remove();
     }
 
+    /** Returns a copy of the change, with the entries that identify this claim added. */
     public Map<String, String> fenced(Map<String, String> change) {
         Map<String, String> all = new HashMap<>(change);
         all.putAll(fence);
@@ -343,7 +350,10 @@ public final class GroupSessionState implements AdapterClient {
         }
     }
 
-    /** Records an event for a refusal for lack of heap or space, because the protocols cannot send its text. */
+    /**
+     * Adds an entry to the tenant's event log about a refusal for lack of heap or space, because the protocols cannot
+     * send its text to the client.
+     */
     public void reportNoRoom(String reason) {
         services.reportRefusal(key.tenant(), key.home(), NOT_STORED + withDeletionAdvice(reason));
     }
@@ -432,7 +442,7 @@ public final class GroupSessionState implements AdapterClient {
         close();
     }
 
-    /** Returns a change that stores the head, and to which the caller may add entries. */
+    /** Returns a change that stores the consumer group's head entry, and to which the caller may add entries. */
     public static Map<String, String> changeWith(Head head) {
         return new HashMap<>(StoredConsumerGroup.newHead(head));
     }

@@ -11,8 +11,9 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between plain and LZ4-compressed message bodies, for clients of protocols that lack Sluice's compression.
- * Stateless.
+ * Converts between plain and LZ4-compressed message bodies, for the clients of other protocols. Sluice's own clients
+ * may compress a body with LZ4, and the shard stores it that way, but other clients cannot read it. A stored message is
+ * passed as a buffer and its position there. Stateless.
  */
 public final class PlainBodies {
     /** Larger bodies stay compressed, since a small message could otherwise fill the memory. */
@@ -45,12 +46,18 @@ public final class PlainBodies {
         }
     }
 
-    /** Returns how many bytes must be reserved for {@link #body}; 0 unless it will decompress the body. */
+    /**
+     * Returns the decompressed size of the body, which must be reserved before a call of {@link #body}. Returns 0 if
+     * the body is not compressed, or is too large to be decompressed.
+     */
     public static int grownBytes(ByteBuffer buffer, int position) {
         return grownBytes(buffer, position, MAX_UNCOMPRESSED_BYTES);
     }
 
-    /** Returns how many bytes must be reserved for {@link #decompress}. */
+    /**
+     * Returns the decompressed size of the body, which must be reserved before a call of {@link #decompress}. Returns 0
+     * if the body is not compressed, or would exceed {@code maxBytes}.
+     */
     public static int grownBytes(ByteBuffer buffer, int position, int maxBytes) {
         if ((MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) == 0) {
             return 0;
@@ -62,6 +69,8 @@ public final class PlainBodies {
     /**
      * Returns the body for a client without support for LZ4: a view of the buffer, or a decompressed copy. A compressed
      * body that is damaged or exceeds {@link #MAX_UNCOMPRESSED_BYTES} is returned as it is stored.
+     *
+     * @param room the reserved memory for the decompressed copy
      */
     public static Body body(ByteBuffer buffer, int position, Reservation room) {
         boolean compressed = (MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) != 0;

@@ -15,12 +15,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Schedules the calls by which one event loop's clients create, change or delete queues. It retries calls that were
- * throttled or that failed during an election. Clients of other brokers send many such requests at once, and do not
- * retry them.
+ * Schedules the calls by which one event loop's clients create, change or delete queues. Clients of other brokers send
+ * many such requests at once, and do not retry them. So this class runs at most {@link #MAX_AT_ONCE} calls of a tenant
+ * at a time, and retries those that were throttled or that failed during a leader election.
  *
- * <p><em>Invariants:</em> a tenant begins at most one call in a turn. Calls for the same name never overlap, so the
- * second sees what the first has created. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> a tenant begins at most one call in each iteration of the event loop. Its calls for the same
+ * name never overlap, so the second sees what the first has created. <em>Confined to:</em> one event loop.
  *
  * @param <T> the outcome of an attempt
  */
@@ -30,7 +30,7 @@ public final class QueueChangeScheduler<T> {
             new Verdict.Refused(ErrorCode.UNAVAILABLE, "", "the topic is still being created or changed: try again", 0);
 
     /**
-     * Half of the changes that a tenant may have open on a node. The other half remains for its use of the admin API.
+     * A tenant may have twice this many changes in progress on a node. The rest is left for its use of the admin API.
      */
     private static final int MAX_AT_ONCE = 4;
 
@@ -74,7 +74,7 @@ public final class QueueChangeScheduler<T> {
     }
 
     /**
-     * Schedules a call, and repeats its attempt until the outcome is final. No attempt begins after {@code waitMs}; the
+     * Schedules a call, and retries its attempt until the outcome is final. No attempt begins after {@code waitMs}; the
      * call then completes with its last outcome.
      */
     public Future<T> run(AdapterSession client, String name, int waitMs, Supplier<Future<T>> attempt) {

@@ -9,10 +9,12 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 
 /**
- * Creates one queue, and its group if that is missing, for a client of an adapter (ADR 0294). Each method performs one
- * attempt. The adapter retries with a {@link QueueChangeScheduler} or with {@link GatewayRequests#administer}. Retries
- * of {@link #attempt} and {@link #checkQuota} must use the same instance. <em>Confined to:</em> the client's event
- * loop.
+ * Creates one queue, and its queue group if that is missing, for a client of an adapter (ADR 0294). Each method
+ * performs one attempt. The adapter retries with a {@link QueueChangeScheduler} or with
+ * {@link GatewayRequests#administer}. Retries of {@link #attempt} and {@link #checkQuota} must use the same instance.
+ *
+ * <p>The <em>directory</em> is this node's copy of the cluster's metadata, and may show a new queue only after a short
+ * delay. <em>Confined to:</em> the client's event loop.
  */
 public final class QueueCreation {
     private final Directory directory;
@@ -21,7 +23,10 @@ public final class QueueCreation {
     private final QueueAddress queue;
     private final QueueAdmin.Settings settings;
 
-    /** A check in each attempt would use up a low rate of operations, and leave none of it for the creation. */
+    /**
+     * Whether the quota check has passed. It is not run again, because each check counts towards the tenant's rate
+     * limit for operations, and under a low limit the creation itself would then always be throttled.
+     */
     private boolean quotaChecked;
 
     /** Whether an attempt has found the queue missing, and so may have created it. */
@@ -41,8 +46,8 @@ public final class QueueCreation {
     }
 
     /**
-     * Runs {@link #checkQuota} and {@link #create}, unless this node's directory has the queue. A new group is one of
-     * streams. Returns the refusal of either step, with these exceptions:
+     * Runs {@link #checkQuota} and {@link #create}, unless this node's directory has the queue. A new queue group gets
+     * the stream as its default queue type. Returns the refusal of either step, with these exceptions:
      *
      * <ul>
      *   <li>If the queue exists before the attempt, the verdict is {@code ALREADY_EXISTS} in the first attempt, and
@@ -83,9 +88,9 @@ public final class QueueCreation {
     }
 
     /**
-     * Returns a refusal if the queue would exceed a quota. The check writes no log entry, which matters because clients
-     * request a missing topic again and again. Any other refusal of the check, such as throttling, is ignored, since
-     * the creation enforces the quota too.
+     * Returns a refusal if the queue would exceed a quota. The check appends nothing to the Raft log, which matters
+     * because clients request a missing topic again and again. Any other refusal of the check, such as throttling, is
+     * ignored, since the creation enforces the quota too.
      */
     public Future<Verdict> checkQuota() {
         if (quotaChecked) {

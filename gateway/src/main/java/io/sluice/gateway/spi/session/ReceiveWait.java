@@ -1,6 +1,10 @@
 package io.sluice.gateway.spi.session;
 
-/** The limits for pulled messages that wait for the memory of their response (docs/adr/0230). Safe for any thread. */
+/**
+ * The time limits for a pull request that has its messages, but must wait for memory to encode the response
+ * (docs/adr/0230). Meanwhile the messages' <em>lease</em>, the time in which the client must ack them, is already
+ * running. Safe for any thread.
+ */
 public final class ReceiveWait {
     /** After a wait of this length, the messages' lease starts again, so the client has the time that it asked for. */
     public static final int RENEW_AFTER_MS = 2_000;

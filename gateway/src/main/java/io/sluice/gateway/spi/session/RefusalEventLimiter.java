@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Limits the number of distinct events that refusals create. Within a minute, only the first few texts of each cause
- * get their own event. The caller counts further ones together, so that many refused clients do not displace their
- * tenant's other events. <em>Confined to:</em> one event loop.
+ * Keeps refused clients from flooding a tenant's event log, where they would displace its other events. Within a
+ * minute, only the first {@link #MAX_TEXTS} distinct texts of each cause get an event of their own. The caller counts
+ * further ones in one common event. <em>Confined to:</em> one event loop.
  */
 public final class RefusalEventLimiter {
     public static final int MAX_TEXTS = 5;

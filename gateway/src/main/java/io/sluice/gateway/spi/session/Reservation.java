@@ -11,16 +11,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory that is charged to a client's tenant before it is filled. Code that expands a message, for example by
- * decompressing or escaping it, must get a reservation first. A reservation that exceeds the tenant's share is a
- * <em>loan</em>, and a client that keeps a loan for too long is disconnected.
+ * Memory that is counted towards a tenant's limit before it is allocated. Code that expands a message, for example by
+ * decompressing or escaping it, must get a reservation first, so that small messages cannot exhaust the heap.
+ *
+ * <p>A reservation may exceed the tenant's share of memory, so that a message of any size can be processed. Such a
+ * reservation is a <em>loan</em>. A node grants only a few loans at a time, so a client that keeps one for too long
+ * while others wait is disconnected.
  *
  * <p>The owner ends a reservation with {@link #sent} or {@link #close}. The end of the connection ends it too.
  * <em>Confined to:</em> the connection's event loop. A worker may use it temporarily, but may call only {@link #covers}
  * and {@link #spend}.
  */
 public final class Reservation {
-    /** The reservation for a message that does not grow. It covers no bytes, and every call on it does nothing. */
+    /** The reservation of zero bytes, for a message that does not grow. It need not be closed. */
     public static final Reservation NONE = new Reservation(null, null, 0, false);
 
     /**
@@ -127,8 +130,8 @@ public final class Reservation {
     }
 
     /**
-     * Checks each second whether the loan is overdue. The steps are short, because a timer keeps the connection in
-     * memory.
+     * Checks each second whether the loan is overdue. One long timer would keep a closed connection in memory until it
+     * expires.
      */
     private void watch(GrowthCharge from) {
         if (!lent || from.isClosed()) {
@@ -179,13 +182,13 @@ public final class Reservation {
         return true;
     }
 
-    /** Returns whether this many reserved bytes are still unspent. */
+    /** Returns whether at least this many reserved bytes are still unused. */
     public boolean covers(long bytes) {
         return bytes <= unspentBytes;
     }
 
     /**
-     * Spends reserved bytes. Call it before allocating them.
+     * Marks reserved bytes as used. Call it before allocating them.
      *
      * @throws IllegalStateException if they were not reserved
      */
@@ -199,8 +202,8 @@ public final class Reservation {
     }
 
     /**
-     * Releases the charge, because the result is charged elsewhere from now on. A loan continues until {@link #close},
-     * which must be called when the result has been freed.
+     * Releases the reserved bytes, because the expanded message is counted in another memory account from now on. A
+     * loan continues until {@link #close}, which must be called when the message has been freed.
      */
     public void handOver() {
         if (growth != null) {
@@ -211,8 +214,9 @@ public final class Reservation {
     }
 
     /**
-     * Releases the charge, because the result is now in the client's output, which is charged itself. A loan ends when
-     * the socket has accepted that output. Without a wire, it ends only with the connection.
+     * Releases the reserved bytes, because the expanded message is now in the client's output, whose memory is counted
+     * separately. A loan ends when the socket has accepted that output. For a client without a {@link Wire}, this
+     * method does not end the loan.
      */
     public void sent() {
         handOver();
@@ -221,7 +225,7 @@ public final class Reservation {
         }
     }
 
-    /** Releases the charge and any loan, because the result has been freed or was never created. */
+    /** Releases the reserved bytes and any loan, because the expanded message has been freed or was never created. */
     public void close() {
         handOver();
         if (lent && growth != null) {

@@ -47,7 +47,8 @@ public abstract class SocketAdapterClient implements AdapterClient, FrameInput.F
     }
 
     /**
-     * Counts work for the tenant's fair queuing that the size of a request does not reflect, such as decompression.
+     * Reports CPU work that the size of a request does not reflect, such as decompression, so that it counts towards
+     * the tenant's share of the event loop.
      *
      * @param bytes the size of the input that would cause as much work
      */

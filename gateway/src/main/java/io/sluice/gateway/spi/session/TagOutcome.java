@@ -4,7 +4,10 @@ import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.SettleReceipts;
 import org.jspecify.annotations.Nullable;
 
-/** The outcome of a settlement, with its equivalents in the gateway's operations for pushed and for pulled messages. */
+/**
+ * How an adapter settles a delivery: ack it, requeue it, discard it, or release it (a requeue that does not count as a
+ * failure). Each constant has its equivalents in the gateway's operations for pushed and for pulled messages.
+ */
 public enum TagOutcome {
     ACK(null, SettleReceipts.Action.ACK),
     REQUEUE(Nack.Outcome.REQUEUE, SettleReceipts.Action.REQUEUE),

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unverified claims of a JWT, for protocols whose login has no user name. They only select the tenant, whose issuer
- * and rules then verify the token (ADR 0211). Immutable.
+ * The unverified claims of a JWT, for protocols whose login has no user name that could name the tenant. The claims
+ * only select the tenant. The token is then verified against that tenant's issuer and rules (ADR 0211). Immutable.
  *
  * @param tenants the tenants that the audience names as {@code sluice-TENANT}
  */
