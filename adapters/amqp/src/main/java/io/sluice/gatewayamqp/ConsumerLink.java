@@ -127,7 +127,7 @@ final class ConsumerLink implements LinkRole, CreditPrefetch.Receiver {
         }
         while (!held.isEmpty() && !current.isWithdrawing() && link.canSend()) {
             Delivery<AdapterConsumer> next = held.first();
-            Reservation room = link.reserve(PlainBodies.grownBytes(next.messages(), next.at()));
+            Reservation room = link.reserve(PlainBodies.decompressedBytes(next.messages(), next.at()));
             if (room == null) {
                 break;
             }

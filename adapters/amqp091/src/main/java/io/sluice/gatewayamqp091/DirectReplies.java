@@ -85,7 +85,8 @@ final class DirectReplies {
             return true;
         }
         ByteBuffer stored = reply.message;
-        Reservation room = Reservation.forOutput(peer, PlainBodies.grownBytes(stored, stored.position()), deliver);
+        Reservation room =
+                Reservation.forOutput(peer, PlainBodies.decompressedBytes(stored, stored.position()), deliver);
         if (room != null) {
             consumer.accept(decoder.decode(stored, room));
             room.sent();

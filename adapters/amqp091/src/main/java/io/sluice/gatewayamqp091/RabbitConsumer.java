@@ -90,7 +90,7 @@ final class RabbitConsumer {
         while (!held.isEmpty() && mayDeliver()) {
             Delivery<?> next = held.first();
             Reservation room = Reservation.forOutput(
-                    session.connection.wire, PlainBodies.grownBytes(next.messages(), next.at()), deliver);
+                    session.connection.wire, PlainBodies.decompressedBytes(next.messages(), next.at()), deliver);
             if (room == null) {
                 break;
             }

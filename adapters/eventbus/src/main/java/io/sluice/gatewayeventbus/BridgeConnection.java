@@ -242,7 +242,7 @@ final class BridgeConnection extends SocketAdapterClient {
 
     /** The wire is not read while any frame waits in the input, whatever the reason. */
     private void updateClock() {
-        clock.run(wire.isRead() && !holdsFrame);
+        clock.run(wire.isReading() && !holdsFrame);
     }
 
     @Override

@@ -76,7 +76,7 @@ record BridgeMessage(
 
     /** What {@link #read} and the frame need reserved. */
     static long maxBytes(Delivery<?> stored) {
-        long grown = PlainBodies.grownBytes(stored.messages(), stored.at());
+        long grown = PlainBodies.decompressedBytes(stored.messages(), stored.at());
         if (grown == 0 && stored.sizeBytes() <= SMALL_BYTES) {
             return 0;
         }

@@ -65,7 +65,7 @@ final class Departure {
     }
 
     private void look() {
-        calmLooks = link.wire.isRead() && !link.input.hasWaiting() && !link.body.isArriving() ? calmLooks + 1 : 0;
+        calmLooks = link.wire.isReading() && !link.input.hasWaiting() && !link.body.isArriving() ? calmLooks + 1 : 0;
         if (!done && !link.gateway.hasEnded()) {
             link.gateway.after(LOOK_MS, this::look);
             if (calmLooks >= CALM_LOOKS) {

@@ -68,7 +68,7 @@ final class HeldRequests {
     private boolean isHeld() {
         ResponseQueue.Place oldest = responses.oldest();
         // A socket is also left unread while its client does not read, which is the client's own fault.
-        return !link.wire.isRead() && link.wire.writable()
+        return !link.wire.isReading() && link.wire.writable()
                 || oldest != null && isStep(oldest.api) && waitedMs(oldest) >= LOOK_MS
                 || link.sender().isHeld(loop.services.timers().nowNs() - TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
     }

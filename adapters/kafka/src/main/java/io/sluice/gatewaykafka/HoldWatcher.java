@@ -57,7 +57,7 @@ final class HoldWatcher {
      */
     private static void sample(KafkaLink link, Watched state) {
         KafkaApi awaited = link.responses.awaited();
-        boolean unread = !link.wire.isRead();
+        boolean unread = !link.wire.isReading();
         state.held = !link.gateway.hasEnded()
                 && link.wire.writable()
                 && (unread || link.sender().isToldToWait() || awaited != null && awaited != KafkaApi.FETCH);

@@ -173,8 +173,8 @@ final class OutboundMessages {
                 return false;
             }
             // The gateway has charged the first copy as it is stored.
-            long grownBytes =
-                    PlainBodies.grownBytes(next.messages(), next.at()) + (sentCopies == 0 ? 0L : next.sizeBytes());
+            long grownBytes = PlainBodies.decompressedBytes(next.messages(), next.at())
+                    + (sentCopies == 0 ? 0L : next.sizeBytes());
             Reservation room = Reservation.forOutput(context.link().wire, grownBytes, pump);
             if (room == null) {
                 return false;

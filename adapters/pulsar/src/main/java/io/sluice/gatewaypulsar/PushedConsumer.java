@@ -129,7 +129,8 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
 
     /** Returns false if the message must wait. */
     private boolean send(Delivery<AdapterConsumer> next, long offset, MessageFrame frame) {
-        Reservation room = Reservation.forOutput(link.wire, PlainBodies.grownBytes(next.messages(), next.at()), pump);
+        Reservation room =
+                Reservation.forOutput(link.wire, PlainBodies.decompressedBytes(next.messages(), next.at()), pump);
         if (room == null) {
             return false;
         }

@@ -69,7 +69,7 @@ final class PulledMessages implements StreamReader.Sink {
                 at < messages.limit() && found.size() < wanted.maxCount && steps < MAX_FILTER_STEPS;
                 at += MessageFormat.sizeBytes(messages, at)) {
             if (matches(messages, at, publishedMs)) {
-                if (!room.covers(PlainBodies.grownBytes(messages, at))) {
+                if (!room.covers(PlainBodies.decompressedBytes(messages, at))) {
                     break;
                 }
                 add(messages, at, offset - 1 + count, publishedMs);

@@ -178,7 +178,7 @@ final class Transactions {
         Deferral deferral = item.deferral();
         Topic topic = topics.streamOf(item.queue());
         Reservation room = topic != null && deferral.id().matches("[0-7][0-9a-f]{15}")
-                ? Reservation.forOutput(link.wire, PlainBodies.grownBytes(item.content(), 0), null)
+                ? Reservation.forOutput(link.wire, PlainBodies.decompressedBytes(item.content(), 0), null)
                 : null;
         if (topic == null || room == null) {
             return;

@@ -73,7 +73,7 @@ abstract class ChannelWire implements Wire {
     }
 
     @Override
-    public boolean isRead() {
+    public boolean isReading() {
         return stopCount == 0;
     }
 

@@ -140,12 +140,12 @@ final class PageFeed {
         portion.count += count;
         portion.bytes += takenBytes;
         portion.nextOffset = count == 0 ? portion.nextOffset : piece.offset() + count;
-        if (count < piece.count() && !measured && PlainBodies.grownBytes(messages, takenBytes) > 0) {
+        if (count < piece.count() && !measured && PlainBodies.decompressedBytes(messages, takenBytes) > 0) {
             ByteBuffer rest = messages.slice(takenBytes, messages.limit() - takenBytes);
             portion.pieces.addFirst(
                     new Piece(piece.offset() + count, piece.count() - count, piece.publishedMs(), rest));
             boolean isFirst = portions.stream().allMatch(each -> each.count == 0);
-            firstGrownBytes = isFirst ? PlainBodies.grownBytes(rest, 0) : 0;
+            firstGrownBytes = isFirst ? PlainBodies.decompressedBytes(rest, 0) : 0;
             portions.forEach(this::measure);
             measured = true;
             awaitsRoom = true;
@@ -158,7 +158,7 @@ final class PageFeed {
         for (Piece piece : portion.pieces) {
             ByteBuffer messages = piece.messages();
             for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
-                int more = PlainBodies.grownBytes(messages, at);
+                int more = PlainBodies.decompressedBytes(messages, at);
                 if (grownBytes + more > mostBytes) {
                     return;
                 }

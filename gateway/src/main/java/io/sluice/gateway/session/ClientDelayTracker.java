@@ -55,7 +55,7 @@ final class ClientDelayTracker {
     }
 
     private boolean isDelayedNow() {
-        return !scope.peer.isRead()
+        return !scope.peer.isReading()
                 || scope.peer.inflow().hasChargedBytes()
                 || !producers.opening().isEmpty()
                 || producers.open().stream().anyMatch(each -> each.awaitsCredit() || each.room() <= 0);

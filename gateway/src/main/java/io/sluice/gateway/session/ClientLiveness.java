@@ -66,7 +66,7 @@ final class ClientLiveness {
      * silence. Call it a few times within the shortest time limit.
      */
     void sampleSocket(long nowNs) {
-        if (!link.peer().isRead()) {
+        if (!link.peer().isReading()) {
             // The node does not read the socket, so the silence is not the client's fault.
             lastReceivedNs = nowNs;
         }

@@ -44,7 +44,7 @@ record HttpPeer(
     }
 
     @Override
-    public boolean isRead() {
+    public boolean isReading() {
         return true;
     }
 

@@ -79,7 +79,7 @@ final class SessionHolds {
             return of(scope.flow.publishThrottle, "publish.messagesPerSecond");
         }
         Hold rule = ofRule(false);
-        return rule == null && !scope.peer.isRead() ? scope.peer.inflow().readHold() : rule;
+        return rule == null && !scope.peer.isReading() ? scope.peer.inflow().readHold() : rule;
     }
 
     /** Returns the hold of the session's deliveries, by the tenant's rate or by a limit rule; null if there is none. */
@@ -139,7 +139,7 @@ final class SessionHolds {
             reasons.add(NodeClients.READING);
         }
         // The socket of a throttled client is not read either.
-        Hold unread = scope.peer.isRead() ? null : scope.peer.inflow().readHold();
+        Hold unread = scope.peer.isReading() ? null : scope.peer.inflow().readHold();
         if (unread != null && unread.limit().equals(Held.MEMORY)) {
             reasons.add(NodeClients.MEMORY);
         }

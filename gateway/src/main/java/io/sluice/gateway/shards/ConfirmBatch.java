@@ -4,8 +4,9 @@ import io.sluice.protocol.frame.Ranges;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 
 /**
- * Collects the sequence numbers that a shard has confirmed to one producer, as ascending ranges. {@link ProducerLog}
- * uses it to pass many confirms to the client in one call, at the end of an event loop iteration.
+ * Collects the sequence numbers that a shard has confirmed to one producer, as ascending ranges.
+ * {@link InFlightPublishes} uses it to pass many confirms to the client in one call, at the end of an event loop
+ * iteration.
  */
 final class ConfirmBatch {
     private final LongArrayList bounds = new LongArrayList();

@@ -25,7 +25,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
     private static final int OVERDUE_SWEEPS = 8;
 
     private final ShardLink shards;
-    private final ProducerLog.Opened opened;
+    private final InFlightPublishes.Opened opened;
     private final Runnable giveUp;
     private final RetransmissionTimer timer;
     private final LongSortedSet open = new LongRBTreeSet();
@@ -42,7 +42,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
     }
 
     /** @param giveUp runs when the shard of partition 0 does not respond */
-    ForwardedSequences(ShardLink shards, ProducerLog.Opened opened, Runnable giveUp) {
+    ForwardedSequences(ShardLink shards, InFlightPublishes.Opened opened, Runnable giveUp) {
         this.shards = shards;
         this.opened = opened;
         this.giveUp = giveUp;
@@ -169,7 +169,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
 
     @Override
     public void retransmit() {
-        if (++unansweredCount > ProducerLog.MAX_PROBES) {
+        if (++unansweredCount > InFlightPublishes.MAX_PROBES) {
             giveUp.run();
         } else {
             ask(open.firstLong());

@@ -30,7 +30,7 @@ final class GroupReceives {
     /** The maximum size of a request without its filter and options. */
     private static final int REQUEST_BYTES = 103;
 
-    private final PullReceives all;
+    private final PullReceives loopReceives;
     private final ShardLink shards;
     private final Route route;
     private final long sender;
@@ -41,9 +41,9 @@ final class GroupReceives {
     private Set<PullReceive> gathered = new LinkedHashSet<>();
     private long openedCount;
 
-    GroupReceives(PullReceives all, Route route) {
-        this.all = all;
-        this.shards = all.shards();
+    GroupReceives(PullReceives loopReceives, Route route) {
+        this.loopReceives = loopReceives;
+        this.shards = loopReceives.shards();
         this.route = route;
         this.sender = shards.senders().add(this::on);
     }
@@ -77,7 +77,8 @@ final class GroupReceives {
     }
 
     void start(PullReceive request) {
-        queues.computeIfAbsent(request.source(), source -> new QueueReceives(shards.timers(), all.takeIdle(source)))
+        queues.computeIfAbsent(
+                        request.source(), source -> new QueueReceives(shards.timers(), loopReceives.takeIdle(source)))
                 .start(request);
     }
 
@@ -92,12 +93,12 @@ final class GroupReceives {
             queues.computeIfPresent(request.source(), (id, queue) -> {
                 queue.finished(request, served);
                 if (queue.isEmpty() && queue.isIdle()) {
-                    all.rememberIdle(id);
+                    loopReceives.rememberIdle(id);
                 }
                 return queue.isEmpty() ? null : queue;
             });
             backoff.succeeded();
-            all.finished(this, request.isCounted());
+            loopReceives.finished(this, request.isCounted());
             if (isIdle()) {
                 shards.senders().remove(sender);
             }
@@ -107,7 +108,7 @@ final class GroupReceives {
     /** Adds the request to the next command, which is sent at the end of this iteration of the event loop. */
     void send(PullReceive request) {
         if (gathered.isEmpty()) {
-            all.turn().atEnd(this::flush);
+            loopReceives.turn().atEnd(this::flush);
         }
         gathered.add(request);
     }

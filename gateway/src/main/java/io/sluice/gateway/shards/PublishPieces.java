@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Cuts a PUBLISH command that is not atomic into smaller commands. When a shard has accepted only the first messages of
- * a command, {@link ProducerLog} sends the rest in such pieces.
+ * a command, {@link InFlightPublishes} sends the rest in such pieces.
  */
 final class PublishPieces {
     private PublishPieces() {}

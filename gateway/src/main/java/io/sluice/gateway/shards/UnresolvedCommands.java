@@ -7,8 +7,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer's commands that have no response yet, in the order of their sequence numbers. {@link ProducerLog} keeps
- * them here for retransmission.
+ * A producer's commands that have no response yet, in the order of their sequence numbers. {@link InFlightPublishes}
+ * keeps them here for retransmission.
  *
  * <p><em>Invariants:</em> the shard has responded to all sequence numbers up to {@code resolvedSequence}, and the first
  * entry contains the next one. Sequence numbers between two entries already had their outcome.

@@ -26,7 +26,7 @@ final class CatchUpThrottle {
     }
 
     /** Returns whether the CPUs are so contended that reads are throttled. */
-    boolean areNeeded() {
+    boolean isThrottling() {
         return contentionLevel.getAsDouble() >= 1;
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkRunner {
     private final LinkHost host;
-    private final CatchUpThrottle turns;
+    private final CatchUpThrottle catchUpThrottle;
     private final IntSupplier pageBytes;
     private LinkView link;
 
@@ -28,8 +28,8 @@ final class LinkRunner {
     private @Nullable LinkSession session;
     private LinkStatus.@Nullable Progress progress;
 
-    LinkRunner(LinkHost host, CatchUpThrottle turns, LinkView link, IntSupplier pageBytes) {
-        this.turns = turns;
+    LinkRunner(LinkHost host, CatchUpThrottle catchUpThrottle, LinkView link, IntSupplier pageBytes) {
+        this.catchUpThrottle = catchUpThrottle;
         this.host = host;
         this.link = link;
         this.pageBytes = pageBytes;
@@ -62,7 +62,7 @@ final class LinkRunner {
             close();
         }
         if (session == null && course != null) {
-            LinkSession opened = new LinkSession(host, turns, link, course, pageBytes, clocks);
+            LinkSession opened = new LinkSession(host, catchUpThrottle, link, course, pageBytes, clocks);
             session = opened;
             opened.open(reader);
         }

@@ -69,7 +69,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     final List<LinkPartition> partitions = new ArrayList<>();
 
     private final LinkHost host;
-    private final CatchUpThrottle turns;
+    private final CatchUpThrottle catchUpThrottle;
     private final LinkView.Course course;
     private final IntSupplier pageBytes;
     private final Peer peer;
@@ -90,13 +90,13 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
      */
     LinkSession(
             LinkHost host,
-            CatchUpThrottle turns,
+            CatchUpThrottle catchUpThrottle,
             LinkView link,
             LinkView.Course course,
             IntSupplier pageBytes,
             List<StallClock> clocks) {
         this.host = host;
-        this.turns = turns;
+        this.catchUpThrottle = catchUpThrottle;
         this.link = link;
         this.course = course;
         this.pageBytes = pageBytes;
@@ -187,7 +187,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
      * briefly for the partitions that still append.
      */
     private boolean delaysPoll() {
-        nextReadMs = turns.areNeeded() ? nextReadMs : Long.MIN_VALUE;
+        nextReadMs = catchUpThrottle.isThrottling() ? nextReadMs : Long.MIN_VALUE;
         boolean copying = partitions.stream().anyMatch(LinkPartition::isCopying);
         long dueMs = copying ? Math.max(nextReadMs, polledMs + SHORT_WAIT_MS) : nextReadMs;
         long nowMs = nowMs();
@@ -213,7 +213,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         }
         if (page != null
                 && readers.stream().mapToLong(LinkPartition::unreadCount).sum() >= page.readCount()) {
-            nextReadMs = turns.nextReadMs(polledMs, page.readBytes());
+            nextReadMs = catchUpThrottle.nextReadMs(polledMs, page.readBytes());
         }
         proceedSoon();
     }

@@ -32,9 +32,9 @@ public final class LoopLinks {
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
     private final LinkHost host;
-    private final LinkStatusRegistry board;
+    private final LinkStatusRegistry statuses;
     private final LongPredicate isOwnTenant;
-    private final CatchUpThrottle turns;
+    private final CatchUpThrottle catchUpThrottle;
 
     /** By tenant id and link id. */
     private final Map<Long, Map<Long, LinkRunner>> runners = new HashMap<>();
@@ -43,11 +43,11 @@ public final class LoopLinks {
     private boolean stopped;
 
     /** @param isOwnTenant tests whether the links of a tenant belong to this event loop */
-    public LoopLinks(LinkHost host, LinkStatusRegistry board, LongPredicate isOwnTenant) {
+    public LoopLinks(LinkHost host, LinkStatusRegistry statuses, LongPredicate isOwnTenant) {
         this.host = host;
-        this.board = board;
+        this.statuses = statuses;
         this.isOwnTenant = isOwnTenant;
-        this.turns = new CatchUpThrottle(() -> host.router().contention().level());
+        this.catchUpThrottle = new CatchUpThrottle(() -> host.router().contention().level());
         host.loop().timers().after(UPDATE_EVERY_MS, this::updateAll);
     }
 
@@ -59,7 +59,7 @@ public final class LoopLinks {
         Set<Long> tenants = new LinkedHashSet<>(runners.keySet());
         host.directory().tenantsWithLinks().stream().filter(isOwnTenant::test).forEach(tenants::add);
         if (!tenants.isEmpty()) {
-            ledShards = board.ledShards();
+            ledShards = statuses.ledShards();
         }
         // Each tenant gets a task of its own, spread over the second, so that clients are served in between.
         int turn = 0;
@@ -77,7 +77,7 @@ public final class LoopLinks {
     /** Starts, restarts or stops the tenant's links at once, because its definitions have changed. */
     public void changed(long tenantId) {
         if (isOwnTenant.test(tenantId)) {
-            ledShards = board.ledShards();
+            ledShards = statuses.ledShards();
             update(tenantId);
         }
     }
@@ -95,10 +95,10 @@ public final class LoopLinks {
             if (reader != null && ledShards.contains(link.shard())) {
                 LinkRunner known = ended.remove(link.id());
                 LinkRunner runner =
-                        known == null ? new LinkRunner(host, turns, link, () -> pageBytes(tenantId)) : known;
+                        known == null ? new LinkRunner(host, catchUpThrottle, link, () -> pageBytes(tenantId)) : known;
                 running.put(link.id(), runner);
                 LinkStatus status = runner.update(reader.name(), link);
-                board.put(link.id(), status);
+                statuses.put(link.id(), status);
                 if (status.stalledMs() > 0) {
                     stalled.put(link, status);
                 }
@@ -106,7 +106,7 @@ public final class LoopLinks {
         }
         ended.forEach((linkId, runner) -> {
             runner.close();
-            board.remove(linkId);
+            statuses.remove(linkId);
         });
         if (running.isEmpty()) {
             runners.remove(tenantId);

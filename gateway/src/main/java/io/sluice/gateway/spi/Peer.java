@@ -88,7 +88,7 @@ public interface Peer {
      * Returns whether the node is reading the client's input, and false while reading is paused for back-pressure.
      * During a pause, the client's heartbeats cannot arrive.
      */
-    boolean isRead();
+    boolean isReading();
 
     /**
      * Returns whether the client keeps up with its output. After {@code false}, {@link ClientConnection#writable()} is

@@ -70,7 +70,7 @@ public interface Wire extends Peer {
      */
     void read(boolean on);
 
-    /** Sets the one listener that runs when {@link #isRead} may have changed. It must not call {@link #read}. */
+    /** Sets the one listener that runs when {@link #isReading} may have changed. It must not call {@link #read}. */
     void whenReadingChanges(Runnable listener);
 
     /**

@@ -49,7 +49,7 @@ public final class FakeLink implements OpenLink {
     }
 
     @Override
-    public boolean isRead() {
+    public boolean isReading() {
         return read;
     }
 

@@ -150,7 +150,7 @@ public final class FakeWire implements Wire {
     }
 
     @Override
-    public boolean isRead() {
+    public boolean isReading() {
         return reads;
     }
 

@@ -32,7 +32,7 @@ public interface OpenLink extends FrameLink, Peer {
     }
 
     @Override
-    default boolean isRead() {
+    default boolean isReading() {
         return true;
     }
 

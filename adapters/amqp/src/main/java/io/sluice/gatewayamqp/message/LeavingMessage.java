@@ -75,7 +75,7 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
 
     /** What {@link #encode} needs reserved. */
     public int grownBytes() {
-        return PlainBodies.grownBytes(buffer, at);
+        return PlainBodies.decompressedBytes(buffer, at);
     }
 
     /** The sections as the sender encoded them, or converted from another protocol, in unpooled memory. */

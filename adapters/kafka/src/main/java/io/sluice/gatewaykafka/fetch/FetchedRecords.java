@@ -79,7 +79,7 @@ final class FetchedRecords implements StreamReader.Sink {
         int count = 0;
         for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
             if (buffer.isReadable() && plainBytes() + RecordEncoder.maxBytes(messages, at) > limit
-                    || !room.covers(PlainBodies.grownBytes(messages, at))) {
+                    || !room.covers(PlainBodies.decompressedBytes(messages, at))) {
                 break;
             }
             encoder.add(messages, at, offset - 1 + count, publishedMs, room);

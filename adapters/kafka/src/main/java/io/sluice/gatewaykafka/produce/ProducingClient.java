@@ -424,7 +424,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         pauseIfFull();
         // A request that is still arriving may wait for memory, or behind a batch that is not overdue itself.
         ProduceCall last = calls.peekLast();
-        boolean unread = last != null && last.isArriving() && !client.peer().isRead();
+        boolean unread = last != null && last.isArriving() && !client.peer().isReading();
         if (busy.stream().anyMatch(lane -> mustGiveBack(lane.awaited(), nowNs))
                 || unread && mustGiveBack(last, nowNs)) {
             refuseUntilNs = paused || heldUp ? nowNs + RetryBarrier.RETRY_NS : nowNs;

@@ -58,7 +58,10 @@ public final class RecordEncoder {
     /** An upper bound of the message's size as a record. Any record may also begin a batch. */
     public static int maxBytes(ByteBuffer messages, int position) {
         int bytes = FRAMING_BYTES + MessageFormat.sizeBytes(messages, position) - MessageFormat.FIXED_BYTES;
-        return bytes + (isCompressed(messages, position) ? MARK_BYTES + PlainBodies.grownBytes(messages, position) : 0);
+        return bytes
+                + (isCompressed(messages, position)
+                        ? MARK_BYTES + PlainBodies.decompressedBytes(messages, position)
+                        : 0);
     }
 
     private static boolean isCompressed(ByteBuffer messages, int position) {
@@ -83,7 +86,7 @@ public final class RecordEncoder {
      *
      * @param offset Kafka's; greater than that of the message before
      * @param publishedMs becomes the timestamp of a message of another protocol
-     * @param room covers {@link PlainBodies#grownBytes}
+     * @param room covers {@link PlainBodies#decompressedBytes}
      */
     public void add(ByteBuffer messages, int position, long offset, long publishedMs, Reservation room) {
         int metadata = KafkaOrigin.metadataPosition(messages, position);

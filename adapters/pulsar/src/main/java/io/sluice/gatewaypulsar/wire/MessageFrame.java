@@ -60,7 +60,7 @@ public final class MessageFrame {
      * publish an origin section, so only its known fields are passed on. A message with a malformed one counts as a
      * message of another protocol.
      *
-     * @param room covers {@link PlainBodies#grownBytes}
+     * @param room covers {@link PlainBodies#decompressedBytes}
      */
     public void setContent(ByteBuffer messages, int at, long offset, long publishedMs, Reservation room) {
         PlainBodies.Body plain = PlainBodies.body(messages, at, room);

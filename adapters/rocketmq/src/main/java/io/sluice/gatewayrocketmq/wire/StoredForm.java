@@ -65,7 +65,7 @@ public final class StoredForm {
      * Reads a validated message of any protocol. One with a malformed origin counts as a message of another protocol.
      *
      * @param id becomes its unique key if it has none
-     * @param room covers {@link PlainBodies#grownBytes}
+     * @param room covers {@link PlainBodies#decompressedBytes}
      */
     public static RocketMessage read(
             ByteBuffer messages, int at, long publishedMs, Supplier<String> id, Reservation room) {

@@ -22,7 +22,7 @@ record TextBody(byte[] text, String encoding) {
     private static final int MAX_UNCOMPRESSED_BYTES = 1 << 20;
 
     static int plainBytes(ByteBuffer message, int at) {
-        return PlainBodies.grownBytes(message, at, MAX_UNCOMPRESSED_BYTES);
+        return PlainBodies.decompressedBytes(message, at, MAX_UNCOMPRESSED_BYTES);
     }
 
     static TextBody read(ByteBuffer message, int at, Reservation room) {

@@ -9,7 +9,7 @@ import io.sluice.gateway.session.scope.Handles;
 import io.sluice.gateway.session.scope.SessionHeap;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.ProducerCloser;
-import io.sluice.gateway.shards.ProducerLog;
+import io.sluice.gateway.shards.InFlightPublishes;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.Batch;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One producer of one session, from its opening to its end. It checks the credit and the sequence numbers of each
- * publish, and passes the publish through {@link ThrottledPublishes} to its {@link PublishWriter}. Its <em>log</em> is
- * a {@link ProducerLog}, which sends the commands to the shard and tracks their outcomes. Credit is counted in the
+ * publish, and passes the publish through {@link ThrottledPublishes} to its {@link PublishWriter}. Its
+ * {@link InFlightPublishes} sends the commands to the shard and tracks their outcomes. Credit is counted in the
  * <em>cost</em> of a publish, {@link Batch#cost}.
  *
  * <p>The client and the shard use the same sequence numbers. A PUBLISH must continue them, or repeat earlier ones while
@@ -119,13 +119,13 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     private boolean flushScheduled;
     private int handle;
 
-    /** The client's next sequence number. It is ahead of the log's while publishes wait for a rate limit. */
+    /** The client's next sequence number. It is ahead of {@link #inFlight} while publishes are throttled. */
     private long nextSequence;
 
     private long limitedUntilNs;
 
     private PublishWindow window = PublishWindow.none();
-    private ProducerLog log;
+    private InFlightPublishes inFlight;
 
     /** Charges the producer's heap, and sends OPEN_PRODUCER at once. {@link #opened} gets the result. */
     ProducerSession(
@@ -150,7 +150,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         this.throttled =
                 new ThrottledPublishes(scope, request.group(), this::validate, writer::rejectsOverRate, this::process);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
-        this.log = newLog(0, 0);
+        this.inFlight = newInFlight(0, 0);
         this.limitedUntilNs = scope.loop.timers().nowNs();
         open();
         timer.requested();
@@ -178,13 +178,13 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
 
     @Override
     public boolean awaitsResponse() {
-        return state == State.OPENING || (state != State.CLOSED && log.awaitsResponse());
+        return state == State.OPENING || (state != State.CLOSED && inFlight.awaitsResponse());
     }
 
     @Override
     public void retransmit() {
         if (state != State.OPENING) {
-            log.overdue();
+            inFlight.overdue();
         } else if (openAttempts < MAX_OPEN_ATTEMPTS) {
             openAgain();
         } else {
@@ -197,7 +197,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         if (state == State.OPENING) {
             openAgain();
         } else {
-            log.leaderChanged();
+            inFlight.leaderChanged();
         }
     }
 
@@ -205,12 +205,12 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         return "the shard of queue group " + group.name() + " could not be reached";
     }
 
-    private ProducerLog newLog(int epoch, long lastSequence) {
-        return new ProducerLog(
+    private InFlightPublishes newInFlight(int epoch, long lastSequence) {
+        return new InFlightPublishes(
                 scope.shards,
                 scope.peer.memory().received(),
                 scope.flow.stats,
-                new ProducerLog.Opened(route, sender, client, epoch, lastSequence),
+                new InFlightPublishes.Opened(route, sender, client, epoch, lastSequence),
                 () -> close(ErrorCode.UNAVAILABLE, unreachableMessage()),
                 timer);
     }
@@ -238,7 +238,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     @Override
     public boolean mayBeLost() {
         // A replacement would have to wait for the forwarded sequences, for as long as their partition is away.
-        return hasLapsed() && !log.hasForwarded();
+        return hasLapsed() && !inFlight.hasForwarded();
     }
 
     private boolean hasLapsed() {
@@ -275,7 +275,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     }
 
     private PublishTarget.@Nullable Checked validate(Batch publish) {
-        return writer.validate(log, publish);
+        return writer.validate(inFlight, publish);
     }
 
     /**
@@ -288,14 +288,14 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     private void process(Batch publish, boolean withinCredit, @Nullable Precheck precheck) {
         int count = publish.sequenceCount();
         long cost = publish.cost();
-        if (!log.tryStartAt(publish.firstSequence())) {
+        if (!inFlight.tryStartAt(publish.firstSequence())) {
             rejectOutOfSequence(publish, count, cost);
         } else if (!withinCredit) {
             long retryMs = Math.max(MIN_RETRY_MS, scope.flow.publishThrottle.turnMs());
             String message = "the publish credit of handle " + handle + " is used up: wait for PUBLISH_CREDIT";
-            log.skip(count, cost, new Refusal(ErrorCode.THROTTLED, message, retryMs));
+            inFlight.skip(count, cost, new Refusal(ErrorCode.THROTTLED, message, retryMs));
         } else {
-            writer.write(log, publish, precheck);
+            writer.write(inFlight, publish, precheck);
         }
         scheduleFlush();
     }
@@ -303,7 +303,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     private void rejectOutOfSequence(Batch publish, int count, long cost) {
         scope.flow.operations.charge(1);
         long last = publish.firstSequence() + count - 1;
-        Refusal refusal = log.outOfSequence(name, publish.firstSequence());
+        Refusal refusal = inFlight.outOfSequence(name, publish.firstSequence());
         client.rejected(publish.firstSequence(), last, refusal);
         scope.flow.stats.rejected(refusal.code).add(count);
         window.resolved(cost);
@@ -311,15 +311,15 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
 
     private void onEvent(ShardEvent event) {
         if (event instanceof ShardEvent.Confirmed confirmed) {
-            writer.onConfirmed(log, confirmed, onResolved);
+            writer.onConfirmed(inFlight, confirmed, onResolved);
         } else if (event instanceof ShardEvent.Forwarding forwarding) {
-            onResolved(log.forwarding(forwarding.firstSequence(), forwarding.lastSequence()));
+            onResolved(inFlight.forwarding(forwarding.firstSequence(), forwarding.lastSequence()));
             if (state == State.OPEN && hasLapsed()) {
                 // Publishes that wait for a replacement can go on.
                 client.creditRaised(window.limit());
             }
         } else if (event instanceof ShardEvent.Rejected rejected) {
-            writer.onRejected(log, rejected, onResolved);
+            writer.onRejected(inFlight, rejected, onResolved);
         } else if (event instanceof ShardEvent.Returned returned) {
             client.unrouted(returned.sequence(), returned.firstIndex(), returned.count());
         } else if (event instanceof ShardEvent.ProducerOpened response) {
@@ -349,7 +349,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         if (partition != Partitions.ALL && tenant != null) {
             window.divideBy(tenant.maxPartitions(Partitions.home(group.name())));
         }
-        log = newLog(response.epoch(), response.lastSequence());
+        inFlight = newInFlight(response.epoch(), response.lastSequence());
         nextSequence = response.lastSequence() + 1;
         raiseCredit();
         state = State.OPEN;
@@ -400,7 +400,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
             }
             case PUBLISH, SKIP_SEQUENCES -> {
                 if (failed.code() == ErrorCode.UNAVAILABLE) {
-                    log.lost();
+                    inFlight.lost();
                 } else if (failed.code() == ErrorCode.NOT_FOUND) {
                     closeAsLost("the shard of queue group " + group.name()
                             + " has lost contact with this node for too long, or the group was deleted");
@@ -425,8 +425,8 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         if (state == State.CLOSED) {
             return;
         }
-        log.flush();
-        if (state == State.CLOSING && log.isIdle() && throttled.isEmpty()) {
+        inFlight.flush();
+        if (state == State.CLOSING && inFlight.isIdle() && throttled.isEmpty()) {
             leave();
             finish();
         } else {
@@ -536,7 +536,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
      */
     void close(ErrorCode code, String message) {
         if (state == State.OPEN || state == State.CLOSING) {
-            log.flush();
+            inFlight.flush();
             client.closed(Refusal.of(code, message));
             leave();
             finish();
@@ -561,7 +561,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
      */
     private void leave() {
         ShardCommand close = scope.shards.command(route, sender, new CloseProducerCommand(deletesState));
-        ProducerCloser.takeOver(scope.shards, route, close, log.handOver());
+        ProducerCloser.takeOver(scope.shards, route, close, inFlight.handOver());
     }
 
     /**
@@ -570,7 +570,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
      */
     private void finish() {
         state = State.CLOSED;
-        log.end();
+        inFlight.end();
         writer.endTrace();
         window.close();
         admission.close();

@@ -6,7 +6,7 @@ import io.sluice.gateway.session.consumer.ClientConsumer;
 import io.sluice.gateway.session.producer.ThrottledPublishes.Precheck;
 import io.sluice.gateway.session.scope.Handles;
 import io.sluice.gateway.session.scope.SessionScope;
-import io.sluice.gateway.shards.ProducerLog;
+import io.sluice.gateway.shards.InFlightPublishes;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientProducer.OpenRequest;
@@ -24,8 +24,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the publishes of one {@link ProducerSession} against queues, permissions and limits, and appends them to the
- * producer's log. The producer has checked sequence and credit before. For transactions, see {@link TransactionTarget}.
+ * Checks the publishes of one {@link ProducerSession} against queues, permissions and limits, and passes them to its
+ * {@link InFlightPublishes}. The producer has checked sequence and credit before. For transactions, see
+ * {@link TransactionTarget}.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -67,14 +68,15 @@ final class PublishWriter {
 
     /**
      * Returns the checked publish without its receipts, or null unless it is valid and next in sequence. Appends no
-     * publish. But if the client repeats sequence numbers, the check moves the log's next number to this publish, and
-     * may send a pending SKIP_SEQUENCES.
+     * publish. But if the client repeats sequence numbers, the check moves the next number of {@code inFlight} to this
+     * publish, and may send a pending SKIP_SEQUENCES.
      */
-    PublishTarget.@Nullable Checked validate(ProducerLog log, Batch publish) {
+    PublishTarget.@Nullable Checked validate(InFlightPublishes inFlight, Batch publish) {
         // The receipts are left out, since each check of a receipt records its ack in the trace.
         Batch withoutReceipts =
                 new Batch(publish.flags(), publish.firstSequence(), publish.sections(), publish.messages());
-        PublishTarget.Checked checked = log.tryStartAt(publish.firstSequence()) ? target.check(withoutReceipts) : null;
+        PublishTarget.Checked checked =
+                inFlight.tryStartAt(publish.firstSequence()) ? target.check(withoutReceipts) : null;
         return checked == null || checked.refusal() != null ? null : checked;
     }
 
@@ -91,7 +93,7 @@ final class PublishWriter {
      *
      * @param precheck checks that need not be repeated, or null
      */
-    void write(ProducerLog log, Batch publish, @Nullable Precheck precheck) {
+    void write(InFlightPublishes inFlight, Batch publish, @Nullable Precheck precheck) {
         long bytes = publish.messages().remaining();
         boolean settles =
                 !publish.receipts().isEmpty() || !publish.settlements().isEmpty();
@@ -114,9 +116,9 @@ final class PublishWriter {
             temporaryTargets.onSent(publish, checked.sections());
             transactions.onSent(publish);
             if (publish.isTransaction()) {
-                commit(log, publish, checked);
+                commit(inFlight, publish, checked);
             } else {
-                log.publish(
+                inFlight.publish(
                         publish,
                         checked.sections(),
                         checked.acks(),
@@ -126,7 +128,7 @@ final class PublishWriter {
             }
         } else {
             scope.flow.operations.charge(1);
-            log.skip(publish.sequenceCount(), publish.cost(), refusal);
+            inFlight.skip(publish.sequenceCount(), publish.cost(), refusal);
         }
     }
 
@@ -146,13 +148,13 @@ final class PublishWriter {
     }
 
     /** Appends a transaction, after assigning its messages to partitions. */
-    private void commit(ProducerLog log, Batch publish, PublishTarget.Checked checked) {
+    private void commit(InFlightPublishes inFlight, Batch publish, PublishTarget.Checked checked) {
         boolean preassigned = isPreassigned(publish);
         TenantView tenant = scope.tenant();
         PartitionedTransaction partitioned = tenant == null || publish.isRouted()
                 ? new PartitionedTransaction(checked.sections(), checked.groupIds(), publish.messages())
                 : PartitionedTransaction.of(publish, checked, tenant, request.group(), preassigned);
-        log.publish(
+        inFlight.publish(
                 publish.withMessages(partitioned.messages()),
                 partitioned.sections(),
                 checked.acks(),
@@ -188,20 +190,21 @@ final class PublishWriter {
     }
 
     /**
-     * Passes a confirm on to the log, and applies the settlements of the confirmed transactions to their consumers.
+     * Passes a confirm to {@code inFlight}, and applies the settlements of confirmed transactions to their consumers.
      *
      * @param resolved receives the cost of the publishes that now have their outcome
      */
-    void onConfirmed(ProducerLog log, ShardEvent.Confirmed confirmed, LongConsumer resolved) {
+    void onConfirmed(InFlightPublishes inFlight, ShardEvent.Confirmed confirmed, LongConsumer resolved) {
         trace.confirmed(confirmed);
-        resolved.accept(log.confirmed(confirmed.firstSequence(), confirmed.lastSequence(), confirmed.firstOffset()));
+        resolved.accept(
+                inFlight.confirmed(confirmed.firstSequence(), confirmed.lastSequence(), confirmed.firstOffset()));
         transactions.onConfirmed(confirmed.firstSequence(), confirmed.lastSequence());
     }
 
-    /** Passes a rejection on to the log. For {@code resolved}, see {@link #onConfirmed}. */
-    void onRejected(ProducerLog log, ShardEvent.Rejected rejected, LongConsumer resolved) {
+    /** Passes a rejection to {@code inFlight}. For {@code resolved}, see {@link #onConfirmed}. */
+    void onRejected(InFlightPublishes inFlight, ShardEvent.Rejected rejected, LongConsumer resolved) {
         trace.rejected(rejected);
-        resolved.accept(log.rejected(temporaryTargets.explain(rejected, group.name())));
+        resolved.accept(inFlight.rejected(temporaryTargets.explain(rejected, group.name())));
         transactions.onRejected(rejected);
     }
 

@@ -50,15 +50,15 @@ public final class PlainBodies {
      * Returns the decompressed size of the body, which must be reserved before a call of {@link #body}. Returns 0 if
      * the body is not compressed, or is too large to be decompressed.
      */
-    public static int grownBytes(ByteBuffer buffer, int position) {
-        return grownBytes(buffer, position, MAX_UNCOMPRESSED_BYTES);
+    public static int decompressedBytes(ByteBuffer buffer, int position) {
+        return decompressedBytes(buffer, position, MAX_UNCOMPRESSED_BYTES);
     }
 
     /**
      * Returns the decompressed size of the body, which must be reserved before a call of {@link #decompress}. Returns 0
      * if the body is not compressed, or would exceed {@code maxBytes}.
      */
-    public static int grownBytes(ByteBuffer buffer, int position, int maxBytes) {
+    public static int decompressedBytes(ByteBuffer buffer, int position, int maxBytes) {
         if ((MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) == 0) {
             return 0;
         }

@@ -56,7 +56,7 @@ final class BufferedFlooder implements ClientLink, BufferedPublishers.Callbacks 
 
     /** What it does in a millisecond. */
     void step() {
-        for (int i = 0; i < EACH_MS && wire.isRead(); i++) {
+        for (int i = 0; i < EACH_MS && wire.isReading(); i++) {
             connection.received(1);
             publishers.publish(
                     QUEUE,

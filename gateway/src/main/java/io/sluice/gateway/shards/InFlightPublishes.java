@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The shard responds to sequence numbers in order. For a message that it passes on to another partition, the outcome
  * follows later; see {@link ForwardedSequences}. <em>Confined to:</em> one event loop.
  */
-public final class ProducerLog {
+public final class InFlightPublishes {
     /** The back-offs before this many retransmissions add up to 9.6 s. */
     static final int MAX_ATTEMPTS = 14;
 
     private static final int SHARD_RETRY_MS = 250;
-    private static final int MAX_PIECE_COUNT = 1 << 16;
+    private static final int MAX_PIECE_MESSAGES = 1 << 16;
     /** These probes take over half a minute. */
     static final int MAX_PROBES = 5;
 
@@ -78,7 +78,7 @@ public final class ProducerLog {
      * <p>While it is set, commands are cut into <em>pieces</em>, and only one piece is in flight. Any command in flight
      * behind a partly accepted one would take space in the Raft log, only to be refused as out of sequence.
      */
-    private long pieceCount;
+    private long maxPieceMessages;
 
     private long pieceFirst;
     private long pieceLast;
@@ -87,7 +87,7 @@ public final class ProducerLog {
      * @param giveUp runs when the shard cannot be reached, and must close the producer
      * @param timer the producer's timer, to which this class reports requests and responses
      */
-    public ProducerLog(
+    public InFlightPublishes(
             ShardLink shards,
             BufferAccount memory,
             TenantStats stats,
@@ -121,13 +121,13 @@ public final class ProducerLog {
     private record PendingSkip(long first, long last, long cost, Refusal refusal) {}
 
     /** Returns the sequence number that the next new publish should have. */
-    private long dueSequence() {
+    private long expectedSequence() {
         return isIdle() ? lastSequence + 1 : nextSequence;
     }
 
     /** Returns the refusal for a publish that begins at this unexpected sequence number. */
     public Refusal outOfSequence(String producer, long sequence) {
-        long due = dueSequence();
+        long due = expectedSequence();
         return due == 1
                 ? Refusal.of(
                         ErrorCode.UNKNOWN_PRODUCER,
@@ -239,9 +239,9 @@ public final class ProducerLog {
 
     private void submit(UnresolvedCommands.Entry entry) {
         unresolved.add(entry);
-        charge();
+        updateMemoryAccount();
         timer.requested();
-        if (pieceCount > 0) {
+        if (maxPieceMessages > 0) {
             sendNextPiece();
         } else if (!pausing) {
             send(entry);
@@ -255,7 +255,7 @@ public final class ProducerLog {
     public long forwarding(long first, long reportedLast) {
         forwarded.stillForwarding();
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
-        long last = awaited(reportedLast);
+        long last = clampToSent(reportedLast);
         if (last < from || missing(first)) {
             return 0;
         }
@@ -266,13 +266,13 @@ public final class ProducerLog {
     /** Handles the shard's confirm of a range of sequence numbers. Returns the publish credit that this frees. */
     public long confirmed(long first, long last, long firstOffset) {
         long cost = forwarded.resolve(first, last, this::confirm);
-        charge();
+        updateMemoryAccount();
         return cost + confirmNext(first, last, firstOffset);
     }
 
     private long confirmNext(long first, long reportedLast, long firstOffset) {
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
-        long last = awaited(reportedLast);
+        long last = clampToSent(reportedLast);
         if (last < from || missing(first)) {
             return 0;
         }
@@ -301,7 +301,7 @@ public final class ProducerLog {
         if (event.code().usesSequence()) {
             cost = forwarded.resolve(
                     event.firstSequence(), event.lastSequence(), (from, to) -> reject(event, from, to, 0));
-            charge();
+            updateMemoryAccount();
         }
         return cost + rejectNext(event);
     }
@@ -316,7 +316,7 @@ public final class ProducerLog {
 
     private long rejectNext(ShardEvent.Rejected event) {
         long from = Math.max(event.firstSequence(), unresolved.resolvedSequence() + 1);
-        long last = awaited(event.lastSequence());
+        long last = clampToSent(event.lastSequence());
         if (last < from) {
             return 0;
         }
@@ -337,27 +337,27 @@ public final class ProducerLog {
         UnresolvedCommands.Entry oldest = unresolved.oldest();
         long first = event.firstSequence();
         if (oldest != null && event.code() == ErrorCode.UNAVAILABLE && first == unresolved.resolvedSequence() + 1) {
-            long taken = first - Math.max(oldest.first(), pieceCount > 0 ? pieceFirst : 0);
+            long taken = first - Math.max(oldest.first(), maxPieceMessages > 0 ? pieceFirst : 0);
             if (taken > 0 && event.cause() == RefusalCause.SEND_THE_REST) {
-                pieceCount = taken;
+                maxPieceMessages = taken;
                 sendPiece();
                 return true;
             }
         }
-        return pieceCount > 0 && event.code() == ErrorCode.OUT_OF_SEQUENCE && first > pieceFirst;
+        return maxPieceMessages > 0 && event.code() == ErrorCode.OUT_OF_SEQUENCE && first > pieceFirst;
     }
 
     /**
      * Sends the next piece once the previous one has its outcome. Each piece that the shard accepts completely raises
-     * the size limit by about a quarter. When the limit exceeds {@link #MAX_PIECE_COUNT}, cutting ends, and all kept
+     * the size limit by about a quarter. When the limit exceeds {@link #MAX_PIECE_MESSAGES}, cutting ends, and all kept
      * commands are sent at once.
      */
     private void sendNextPiece() {
         if (pausing || unresolved.isEmpty() || unresolved.resolvedSequence() < pieceLast) {
             return;
         }
-        pieceCount += 1 + pieceCount / 4;
-        pieceCount = pieceCount > MAX_PIECE_COUNT ? 0 : pieceCount;
+        maxPieceMessages += 1 + maxPieceMessages / 4;
+        maxPieceMessages = maxPieceMessages > MAX_PIECE_MESSAGES ? 0 : maxPieceMessages;
         resend();
     }
 
@@ -366,7 +366,7 @@ public final class ProducerLog {
         if (oldest != null && !ended) {
             boolean cuts = PublishPieces.canCut(oldest.command());
             pieceFirst = unresolved.resolvedSequence() + 1;
-            pieceLast = cuts ? Math.min(oldest.last(), pieceFirst + pieceCount - 1) : oldest.last();
+            pieceLast = cuts ? Math.min(oldest.last(), pieceFirst + maxPieceMessages - 1) : oldest.last();
             shards.send(
                     opened.route.shard(),
                     cuts ? PublishPieces.cut(oldest.command(), pieceFirst, pieceLast) : oldest.command());
@@ -377,7 +377,7 @@ public final class ProducerLog {
      * Limits a reported sequence number to those that have been sent. The shard may report an outcome twice, also for
      * sequence numbers beyond those that the client has retransmitted so far.
      */
-    private long awaited(long reportedLast) {
+    private long clampToSent(long reportedLast) {
         return Math.min(reportedLast, nextSequence - 1);
     }
 
@@ -407,15 +407,15 @@ public final class ProducerLog {
             timer.expectSoon();
         }
         long cost = unresolved.resolve(last, forwarded::answered);
-        charge();
-        if (pieceCount > 0) {
+        updateMemoryAccount();
+        if (maxPieceMessages > 0) {
             sendNextPiece();
         }
         return cost;
     }
 
     /** Updates the memory account to the size of the commands that are kept now. */
-    private void charge() {
+    private void updateMemoryAccount() {
         long change = unresolved.heapBytes() + forwarded.heapBytes() - chargedBytes;
         chargedBytes += change;
         memory.add(change);
@@ -442,7 +442,7 @@ public final class ProducerLog {
     private void resend() {
         pausing = false;
         pauses++;
-        if (pieceCount > 0) {
+        if (maxPieceMessages > 0) {
             sendPiece();
         } else if (!ended) {
             unresolved.forEach(this::send);
