@@ -81,7 +81,8 @@ final class ChannelGets {
             String queue, Received.Item item, boolean noAck, Future<Long> count) {
         int bytes = item.message().remaining();
         session.connection.wire.chargeUnsent(bytes);
-        int grownBytes = PlainBodies.decompressedBytes(item.message(), item.message().position());
+        int grownBytes =
+                PlainBodies.decompressedBytes(item.message(), item.message().position());
         return count.compose(counted -> Reservation.awaitOutput(session.connection.wire, grownBytes, ROOM_WAIT_MS))
                 .compose(room -> {
                     session.connection.wire.chargeUnsent(-bytes);

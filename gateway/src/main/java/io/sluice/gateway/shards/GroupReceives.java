@@ -39,6 +39,7 @@ final class GroupReceives {
     private final Map<QueueReceives.Source, QueueReceives> queues = new HashMap<>();
     /** The requests to send at the end of this iteration of the event loop. */
     private Set<PullReceive> gathered = new LinkedHashSet<>();
+
     private long openedCount;
 
     GroupReceives(PullReceives loopReceives, Route route) {

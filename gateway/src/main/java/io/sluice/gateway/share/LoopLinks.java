@@ -47,7 +47,8 @@ public final class LoopLinks {
         this.host = host;
         this.statuses = statuses;
         this.isOwnTenant = isOwnTenant;
-        this.catchUpThrottle = new CatchUpThrottle(() -> host.router().contention().level());
+        this.catchUpThrottle =
+                new CatchUpThrottle(() -> host.router().contention().level());
         host.loop().timers().after(UPDATE_EVERY_MS, this::updateAll);
     }
 

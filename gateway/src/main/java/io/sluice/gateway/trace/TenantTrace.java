@@ -11,6 +11,7 @@ import java.util.function.ObjIntConsumer;
 final class TenantTrace {
     /** The rate at which one tenant's traces may read log entries. Above it, dead letters and drops are sampled. */
     private static final int READS_PER_SECOND = 20;
+
     private static final long UNKNOWN = -1;
 
     /** Whether the history lacks an event. */

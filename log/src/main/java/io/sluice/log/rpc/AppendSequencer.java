@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class AppendSequencer implements AutoCloseable {
     /** The most queues, each of which has a thread. Requests that would need a further queue are served unordered. */
     private static final int MAX_COUNT = 4_096;
+
     private static final int MAX_QUEUED = 10_000;
     private static final int IDLE_S = 60;
 

@@ -60,6 +60,7 @@ public final class ControlService implements AutoCloseable {
 
     /** The time that the data shards get to count the heap of new definitions, before its reservation is released. */
     private static final long HEAP_RELEASE_DELAY_MS = 1_000;
+
     private static final long PROPOSE_TIMEOUT_MS = 10_000;
 
     private final Vertx vertx;

@@ -122,7 +122,7 @@ class IdentityIT {
         refused(server.put(LOGINS, logins(",'jwksUrl':'" + issuer + "/moved'")), 400, "status 302");
         assertThat(called).containsExactly("/moved");
         refused(server.put(LOGINS, logins(",'jwksUrl':'" + issuer + "/large'")), 400, "more than");
-        refused(server.put(LOGINS, logins(",'jwks':'null'")), 400, "no JWKS");
+        refused(server.put(LOGINS, logins(",'jwks':'null'")), 400, "not a JWKS");
         refused(
                 server.put(LOGINS, logins(",'jwks':" + Json.encode(new JWKSet(key).toString(false)))),
                 400,

@@ -239,6 +239,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         private boolean backsOff;
         /** Whether an attempt has failed in such a way that the stream may have stored the batch. */
         private boolean inDoubt;
+
         private long throttledMs = Long.MIN_VALUE;
         private long deadlineMs = Long.MAX_VALUE;
         private long refusedBytes;

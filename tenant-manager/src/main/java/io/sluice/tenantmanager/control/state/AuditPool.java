@@ -77,7 +77,8 @@ final class AuditPool {
     }
 
     private AuditRecord displacedBy(AuditRecord record, boolean external, List<AuditRecord> own) {
-        List<AuditRecord> repeats = external ? own.stream().filter(record::repeats).toList() : List.of();
+        List<AuditRecord> repeats =
+                external ? own.stream().filter(record::repeats).toList() : List.of();
         if (repeats.size() > 2) {
             // Evict the second newest duplicate, so that the first and the newest one stay.
             return repeats.get(repeats.size() - 2);

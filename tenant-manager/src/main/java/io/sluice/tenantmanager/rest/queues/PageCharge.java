@@ -24,6 +24,7 @@ final class PageCharge {
 
     /** The bytes that JSON adds to a UTF-8 character of four bytes, which may become two escapes. */
     private static final int PAIR_BYTES = 8;
+
     private static final int FIRST_OF_FOUR = 0xF0;
     private static final int ENVELOPE_BYTES = 1_024;
 

@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.service.forecast;
 
-import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.inspect.Surveys;
 import java.util.List;

@@ -122,7 +122,8 @@ public final class Reconciler implements AutoCloseable {
             }
             // Tasks after a finished move go to another shard, so they wait until the move's end is committed.
             if (!handled && !moved.contains(task.groupId()) && !busyGroups.contains(orderKey(task))) {
-                byGroup.computeIfAbsent(orderKey(task), any -> new ArrayList<>()).add(task);
+                byGroup.computeIfAbsent(orderKey(task), any -> new ArrayList<>())
+                        .add(task);
             }
         }
         failedLast(byGroup.keySet()).forEach(group -> {
