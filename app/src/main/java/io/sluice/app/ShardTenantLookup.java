@@ -102,7 +102,7 @@ final class ShardTenantLookup implements TenantLookup, UsageListener {
 
     @Override
     public boolean servesClients() {
-        return listening.getAsBoolean() && !directory.isOutdated();
+        return listening.getAsBoolean() && !directory.isMissingChanges();
     }
 
     @Override
@@ -173,7 +173,7 @@ final class ShardTenantLookup implements TenantLookup, UsageListener {
 
     @Override
     public LinkRead.@Nullable Grant grantOf(long readerId, long linkId) {
-        LinkView link = directory.isOutdated() ? null : directory.link(readerId, linkId);
+        LinkView link = directory.isMissingChanges() ? null : directory.link(readerId, linkId);
         LinkView.Course course = link == null ? null : link.course();
         return link == null || course == null
                 ? null

@@ -59,7 +59,7 @@ final class ConsumerChannel implements Channel {
     /** A temporary limit below the prefetch, or -1 if none has ever been set. */
     private int limit = -1;
     /** Whether the subscription retains its messages while this consumer is not subscribed. */
-    private boolean lasting;
+    private boolean retainsMessages;
     /** True from {@link #stepAside} until the consumer has subscribed again. */
     private boolean aside;
     /** The callback of {@link #stepAside}, or null once it has been called. */
@@ -230,7 +230,7 @@ final class ConsumerChannel implements Channel {
 
     private void subscribed(Link on, Subscribed frame) {
         if (link == on) {
-            lasting = frame.lasting();
+            retainsMessages = frame.lasting();
             aside = false;
             attach(frame);
             unsubscribeOrContinue(on);
@@ -330,7 +330,7 @@ final class ConsumerChannel implements Channel {
      * @param onPlaceTaken is called once if this consumer then has to wait for an exclusive consumer to end
      */
     void stepAside(java.util.function.Consumer<SluiceException> onPlaceTaken) {
-        if (lasting && limit == 0 && link != null && handle >= 0 && !stopped && !closing) {
+        if (retainsMessages && limit == 0 && link != null && handle >= 0 && !stopped && !closing) {
             settle();
             link.send(new Unsubscribe(handle));
             dropHandle();

@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Buffers the prefetched messages of a {@link VertxConsumer}, and passes them to its handler one by one, on the
  * application's Vert.x context. It implements the stream's flow control: <em>demand</em> is the number of messages that
- * the application has requested with {@code fetch} or {@code resume}.
+ * the application has requested with {@code fetch} or {@code resume}. To <em>release</em> a message is to return it to
+ * its queue with {@code Outcome.RELEASE}, which does not count as a failure.
  *
  * <p>A message goes through the {@link HandlerRunner} only when it leaves this buffer. So the runner can still
- * determine which messages no handler has started, and which the server has requeued with an earlier message of their
- * key.
+ * determine which messages no handler has started. It can also skip a buffered message that the server has taken back,
+ * which happens when an earlier message with the same message key is requeued.
  *
  * <p><em>Invariants:</em> deliveries are stopped once twice the prefetch is buffered, so the buffer stays within about
  * three times the prefetch. One handler call runs at a time, even if a virtual thread suspends it. Safe for any thread.
@@ -31,16 +32,21 @@ final class DeliveryFlow implements Inbox {
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
     private @Nullable Handler<VertxDelivery> handler;
     /** The handler of the message that is being dispatched, because the application may remove it meanwhile. */
-    private Handler<VertxDelivery> chosen = delivery -> {};
+    private Handler<VertxDelivery> dispatchHandler = delivery -> {};
 
     private long demand = Long.MAX_VALUE;
     private int busyCount;
     private int maxBusyCount = Integer.MAX_VALUE;
+    /**
+     * The {@link Delivery#generation} of the last message that the handler received. That number increases whenever the
+     * consumer subscribes again.
+     */
     private long generation;
     /** The messages of {@link #generation} that the handler has received and not settled. */
     private int unsettledCount;
 
-    private boolean paused;
+    /** True from {@link #pause} until the application requests messages again, or the flow stops. */
+    private boolean pausedByApplication;
     private final List<Runnable> afterPause = new ArrayList<>();
     private int waitingCount;
     private long waitingBytes;
@@ -49,13 +55,19 @@ final class DeliveryFlow implements Inbox {
      * requeues messages without notice and sends others in their place.
      */
     private boolean overfull;
-    /** True from {@link #pauseIfBusy} until the handler can accept a message. */
-    private boolean blocked;
+    /**
+     * Whether the server's deliveries are stopped, from {@link #pauseIfBusy} until the handler can accept a message.
+     */
+    private boolean waitingForHandler;
 
     private int limit = Integer.MAX_VALUE;
     private boolean draining;
     private boolean stopped;
-    private boolean stopSeen;
+    /**
+     * True once the context has finished any dispatch that was running at {@link #stop}, so that
+     * {@link #unsettledCount} can only fall.
+     */
+    private boolean lastDispatchDone;
 
     DeliveryFlow(CallerContext owner, ClientSession session, String queue, ConsumerOptions options) {
         this.owner = owner;
@@ -95,7 +107,7 @@ final class DeliveryFlow implements Inbox {
     @Override
     public synchronized void pauseIfBusy() {
         if (draining || !hasCapacity()) {
-            blocked = true;
+            waitingForHandler = true;
             consumer.channel().limit(0);
         }
     }
@@ -110,7 +122,7 @@ final class DeliveryFlow implements Inbox {
         }
     }
 
-    /** Limits the prefetch. With 0, the buffered messages and those that still arrive are released. */
+    /** Limits the prefetch. With 0, the buffered messages and those that still arrive are returned to the queue. */
     synchronized void limit(int count) {
         limit = count;
         applyLimit();
@@ -120,15 +132,19 @@ final class DeliveryFlow implements Inbox {
     }
 
     /**
-     * Unsubscribes until the limit is raised, so that another consumer can take over:
-     * {@link ConsumerChannel#stepAside}.
+     * Unsubscribes until the limit is raised, so that another consumer can take over. Call {@link #limit(int)} with 0
+     * first. Does nothing if the limit is not 0, if the consumer is not subscribed, or if the subscription could lose
+     * messages while it has no consumer.
+     *
+     * @param placeTaken is called once if this consumer, on subscribing again, must wait for an exclusive consumer to
+     *     end
      */
     void stepAside(Handler<SluiceException> placeTaken) {
         session.onLoop(() -> consumer.channel().stepAside(placeTaken::handle));
     }
 
     private void applyLimit() {
-        int count = overfull || blocked ? 0 : limit;
+        int count = overfull || waitingForHandler ? 0 : limit;
         session.onLoop(() -> consumer.channel().limit(count));
     }
 
@@ -154,12 +170,12 @@ final class DeliveryFlow implements Inbox {
     }
 
     private void endPause() {
-        paused = false;
+        pausedByApplication = false;
         runDeferred();
     }
 
     private void runDeferred() {
-        if (stopped || (!paused && consumer.channel().isAttached())) {
+        if (stopped || (!pausedByApplication && consumer.channel().isAttached())) {
             afterPause.forEach(owner::run);
             afterPause.clear();
         }
@@ -188,7 +204,7 @@ final class DeliveryFlow implements Inbox {
 
     synchronized void pause() {
         demand = 0;
-        paused = true;
+        pausedByApplication = true;
     }
 
     synchronized void fetch(long amount) {
@@ -208,8 +224,8 @@ final class DeliveryFlow implements Inbox {
     }
 
     private void wake() {
-        if (blocked && !draining && hasCapacity()) {
-            blocked = false;
+        if (waitingForHandler && !draining && hasCapacity()) {
+            waitingForHandler = false;
             applyLimit();
         }
         if (!draining && mayDispatch()) {
@@ -241,7 +257,7 @@ final class DeliveryFlow implements Inbox {
         if (handler == null || !mayDispatch()) {
             return null;
         }
-        chosen = handler;
+        dispatchHandler = handler;
         DeliveredRun run = take();
         if (run.count() > 1) {
             putBack(run.tail());
@@ -262,7 +278,7 @@ final class DeliveryFlow implements Inbox {
             }
             unsettledCount = generation == delivery.generation() ? unsettledCount + 1 : 1;
             generation = delivery.generation();
-            target = chosen;
+            target = dispatchHandler;
         }
         VertxDelivery message = new VertxDelivery(owner.duplicate(), delivery, this);
         message.context().dispatch(() -> {
@@ -282,7 +298,7 @@ final class DeliveryFlow implements Inbox {
     }
 
     synchronized void settled(Delivery delivery) {
-        if (delivery.generation() == generation && --unsettledCount == 0 && stopSeen) {
+        if (delivery.generation() == generation && --unsettledCount == 0 && lastDispatchDone) {
             owner.run(() -> idle.complete(null));
         }
     }
@@ -291,7 +307,10 @@ final class DeliveryFlow implements Inbox {
         return stopped;
     }
 
-    /** Releases the buffered messages. The future completes when the handler has settled all other messages. */
+    /**
+     * Stops the consumer, and returns the buffered messages to the queue. The future completes when the handler has
+     * settled the messages that it has received.
+     */
     CompletableFuture<Void> stop() {
         synchronized (this) {
             stopped = true;
@@ -303,7 +322,7 @@ final class DeliveryFlow implements Inbox {
         var unused = owner.passed().thenRun(() -> {
             boolean done;
             synchronized (this) {
-                stopSeen = true;
+                lastDispatchDone = true;
                 done = unsettledCount == 0 || !consumer.settlements().isCurrent(generation);
             }
             if (done) {

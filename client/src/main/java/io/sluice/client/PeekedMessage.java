@@ -51,7 +51,10 @@ public final class PeekedMessage {
         return headers;
     }
 
-    /** Returns whether the server sent only the first 64 kB of the body. */
+    /**
+     * Returns whether the body is truncated, because the server sent only its first 64 kB. Then {@link #body} throws,
+     * and {@link #bodyStart} returns that part.
+     */
     public boolean isCut() {
         return json.getBoolean("cut", false);
     }

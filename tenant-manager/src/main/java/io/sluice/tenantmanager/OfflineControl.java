@@ -67,8 +67,8 @@ public final class OfflineControl {
     }
 
     /**
-     * Returns whether the new cluster secret includes each former node's first key, which is the key that the node used
-     * for encrypting.
+     * Returns whether the new cluster secret includes the key with which each former node encrypted. A secret may list
+     * several keys, and a node encrypts with the first.
      */
     public boolean hasFormerSecret() {
         return cluster().members().stream()
@@ -109,8 +109,12 @@ public final class OfflineControl {
     }
 
     /**
-     * Makes the definitions in the data shards agree with the control state. They may differ because each log may have
-     * lost a different number of its last entries. Call it after {@link #resetMembership}.
+     * Reconciles the queue definitions of the control state with those found in the data shards. They may differ
+     * because each log may have lost a different number of its last entries. Call it after {@link #resetMembership}.
+     *
+     * <p>This method changes only the control state, in which it replaces the open shard tasks. The shards execute the
+     * new tasks once the cluster runs. The tasks create the groups and queues that a shard lacks, and delete those that
+     * the control state does not define, <em>with their messages</em>.
      *
      * @return a description of each loss, for the operator
      */
@@ -133,7 +137,10 @@ public final class OfflineControl {
         new DefinedLinks(state).lowerStarts(ends);
     }
 
-    /** Records the backup that this state came from as the last one. */
+    /**
+     * Records the backup from which this state was restored as the cluster's most recent backup. Does nothing until the
+     * cluster enables {@code BACKUP_RECORDS}.
+     */
     public void restoredFrom(String id, BackupManifest source) {
         if (state.has(FormatFeature.BACKUP_RECORDS)) {
             state.lastBackup(new RecordBackup(id, source.takenMs(), source.bytes()));
@@ -151,7 +158,10 @@ public final class OfflineControl {
         }
     }
 
-    /** Describes the soft-deleted tenants, items and API keys whose grace period has ended at that time. */
+    /**
+     * Describes the soft-deleted tenants, queue groups, queues, subscriptions and API keys whose grace period has ended
+     * at that time.
+     */
     public List<String> overdueDeletions(long nowMs) {
         Map<Long, String> names = new HashMap<>();
         state.tenants().values().forEach(tenant -> names.put(tenant.id(), "tenant " + tenant.name()));

@@ -286,17 +286,18 @@ public final class TenantManager implements AutoCloseable {
      * refuses new clients, because it would not learn of revoked API keys.
      *
      * @param leaderHeard whether this node is in contact with the leader now; polled twice a second
-     * @param heardIndex the highest control index that any node has applied; see {@link Directory#isOutdated}
+     * @param heardIndex the highest control index that any node has applied; see {@link Directory#isMissingChanges}
      */
     public void follow(BooleanSupplier leaderHeard, LongSupplier heardIndex) {
         control.watchLeader(leaderHeard, heardIndex);
     }
 
     /**
-     * Returns whether the control shard's leader has been unreachable for five seconds, or the directory is outdated.
+     * Returns whether the control shard's leader has been unreachable for five seconds, or the directory is missing
+     * changes.
      */
     public boolean isStale() {
-        return control.directory().isStale() || control.directory().isOutdated();
+        return control.directory().isLeaderUnreachable() || control.directory().isMissingChanges();
     }
 
     /** Returns the nodes and the placement of the data shards, from this node's replica of the control shard. */

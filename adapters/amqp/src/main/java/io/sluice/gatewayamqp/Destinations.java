@@ -114,7 +114,7 @@ final class Destinations {
         return inspect(queue)
                 .recover(
                         Refusal.on(ErrorCode.NOT_FOUND, () -> make(address, use).compose(made -> inspect(queue))))
-                .compose(declared -> declared.local()
+                .compose(declared -> declared.temporary()
                         ? Future.succeededFuture(FoundQueue.of(
                                 address,
                                 declared.spec().options(),

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /** Declares, purges and deletes queues for one connection. */
 final class QueueMethods {
     private static final DeclareResult REPLY_QUEUE = new DeclareResult(
-            /* created= */ false, /* local= */ true, /* messages= */ 0, /* consumers= */ 1, LocalQueueSpec.NONE);
+            /* created= */ false, /* temporary= */ true, /* messages= */ 0, /* consumers= */ 1, LocalQueueSpec.NONE);
     private static final int MAX_REMEMBERED = 32;
 
     private final VirtualHost host;
@@ -66,7 +66,7 @@ final class QueueMethods {
 
     private void remember(String queue, DeclareResult now) {
         countingLocals.remove(queue);
-        if (now.local() && VirtualHost.tellsCounts(now.spec().options())) {
+        if (now.temporary() && VirtualHost.tellsCounts(now.spec().options())) {
             countingLocals.add(queue);
         }
         if (countingLocals.size() > MAX_REMEMBERED) {
@@ -134,7 +134,7 @@ final class QueueMethods {
             throw host.locked(wanted.name());
         }
         if (!now.created()) {
-            QueueView view = now.local() ? null : host.defined(wanted.name());
+            QueueView view = now.temporary() ? null : host.defined(wanted.name());
             wanted.compare(
                     view == null ? now.spec().note() : view.labels().getOrDefault(QueueDeclaration.LABEL, ""),
                     host.describe(wanted.name()));
@@ -165,7 +165,7 @@ final class QueueMethods {
         Supplier<Future<Verdict>> attempt = () -> (ifEmpty ? check.get() : Future.succeededFuture())
                 .compose(empty -> admin.delete(host.caller(), QueueAddress.of(address)));
         Future<Long> count = check.get()
-                .compose(found -> found.local()
+                .compose(found -> found.temporary()
                         ? Future.succeededFuture(found.messages())
                         : requests.administer(attempt).map(found.messages()))
                 .recover(Refusal.on(ErrorCode.NOT_FOUND, () -> Future.succeededFuture(0L)));

@@ -3,7 +3,7 @@ package io.sluice.gatewaypulsar;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.StreamReader.From;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.gateway.spi.StreamReader.Search;
 import io.sluice.gateway.spi.StreamReader.Status;
 import io.sluice.protocol.ErrorCode;
@@ -21,11 +21,11 @@ final class PartitionEnd {
         this.topic = topic;
     }
 
-    private Future<Place> bounds() {
+    private Future<OffsetInfo> bounds() {
         List<Search> search = List.of(new Search(topic.address(), StreamReader.NO_TIME));
         return link.gateway.requests.ask(core -> link.core
                 .streams()
-                .find(search)
+                .searchOffsets(search)
                 .map(places -> {
                     if (places.get(0).status() != Status.OK) {
                         throw Refusal.of(ErrorCode.UNAVAILABLE, "the partition's shard does not respond: try again");
@@ -36,7 +36,7 @@ final class PartitionEnd {
 
     /** Completes with the lowest offset that the partition retains. */
     Future<Long> firstOffset() {
-        return bounds().map(Place::firstOffset);
+        return bounds().map(OffsetInfo::firstOffset);
     }
 
     /** Completes with that position, or with the end if the position is an offset beyond it. */
@@ -64,7 +64,7 @@ final class PartitionEnd {
             return Future.succeededFuture(high);
         }
         From from = new From(topic.address(), topic.ledger(), probe, 1);
-        return link.core.streams().look(from).compose(next -> {
+        return link.core.streams().peekOffsets(from).compose(next -> {
             // Without an answer, the message counts as readable. A reader then waits, and does not stop early.
             return next.status() != Status.OK || next.offset() < end
                     ? search(probe + 1, high, (probe + 1 + high) >>> 1, end)

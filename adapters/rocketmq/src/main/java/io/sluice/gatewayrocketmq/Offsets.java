@@ -1,7 +1,7 @@
 package io.sluice.gatewayrocketmq;
 
 import io.sluice.gateway.spi.StreamReader;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.gatewayrocketmq.groups.GroupChannel;
 import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.gatewayrocketmq.wire.Declined;
@@ -109,7 +109,7 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         long timeMs = byTime
                 ? Math.max(0, Math.min(request.number("timestamp"), Long.MAX_VALUE - 1)) + (wantsLast ? 1 : 0)
                 : code == RequestCode.GET_EARLIEST_MSG_STORETIME ? 0 : StreamReader.NO_TIME;
-        Future<Place> found = find(topics.get(name), request.integer("queueId", -1), timeMs);
+        Future<OffsetInfo> found = find(topics.get(name), request.integer("queueId", -1), timeMs);
         return link.loop.within(Groups.WAIT_MS, found).map(place -> switch (code) {
             case RequestCode.GET_MIN_OFFSET -> Response.of("offset", place.firstOffset() - 1);
             case RequestCode.GET_MAX_OFFSET -> Response.of("offset", place.stableOffset() - 1);
@@ -118,15 +118,15 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         });
     }
 
-    private Future<Place> find(Topic topic, int partition, long timeMs) {
+    private Future<OffsetInfo> find(Topic topic, int partition, long timeMs) {
         return link.core
                 .streams()
-                .find(List.of(new StreamReader.Search(topic.address(partition), timeMs)))
+                .searchOffsets(List.of(new StreamReader.Search(topic.address(partition), timeMs)))
                 .map(places -> reached(places.get(0)));
     }
 
     /** Returns the place if its stream has responded. */
-    static Place reached(Place place) {
+    static OffsetInfo reached(OffsetInfo place) {
         return switch (place.status()) {
             case OK, OUT_OF_RANGE -> place;
             case NOT_FOUND -> throw Declined.of(ErrorCode.NOT_FOUND, "the topic was deleted: create it again");

@@ -3,7 +3,7 @@ package io.sluice.gatewayrocketmq;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.StreamReader.From;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayrocketmq.groups.GroupChannel;
 import io.sluice.gatewayrocketmq.wire.Command;
@@ -121,7 +121,7 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
                 .pollConcurrently(from, waitMs, () -> new PulledMessages(link.wire, wanted, filter.get(), codec))
                 .compose(polled -> {
                     PulledMessages read = (PulledMessages) polled.filled();
-                    Place place = polled.places().get(0);
+                    OffsetInfo place = polled.places().get(0);
                     if (read != null && read.encoded.length > 0) {
                         return Future.succeededFuture(new Response(
                                 ResponseCode.SUCCESS,
@@ -144,7 +144,7 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
      * Clients commit the offset of PULL_OFFSET_MOVED, so only a certain OUT_OF_RANGE leads to it. Pulls of a running
      * consumer may wait. If it is beyond the end, its topic was created again, and it has read none of the messages.
      */
-    private static Response empty(Pull pull, Place place, long offset) {
+    private static Response empty(Pull pull, OffsetInfo place, long offset) {
         if (place.status() == StreamReader.Status.OUT_OF_RANGE) {
             long first = place.firstOffset() - 1;
             return response(
@@ -160,7 +160,7 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
 
     private Future<Response> awaitRetryTopic(Pull pull, Supplier<MessageFilter> filter, int waitMs) {
         if (waitMs == 0 || link.gateway.hasEnded()) {
-            Place nothing = new Place(
+            OffsetInfo nothing = new OffsetInfo(
                     StreamReader.Status.OK,
                     /* firstOffset= */ 1,
                     /* endOffset= */ 1,
@@ -176,11 +176,11 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
                 .compose(due -> read(pull, filter, pull.offset, pull.maxCount));
     }
 
-    private static Response response(ResponseCode code, Place place, long nextOffset) {
+    private static Response response(ResponseCode code, OffsetInfo place, long nextOffset) {
         return new Response(code, "", fields(place, nextOffset), new byte[0], Reservation.NONE);
     }
 
-    private static Map<String, String> fields(Place place, long nextOffset) {
+    private static Map<String, String> fields(OffsetInfo place, long nextOffset) {
         return Map.of(
                 "suggestWhichBrokerId", "0",
                 "nextBeginOffset", Long.toString(nextOffset),

@@ -111,7 +111,7 @@ final class FrameReader implements WireReceiver {
                     bad.message() + " (byte " + bad.offset() + " of the connection)" + hint(decoder.brokenType()));
         } else if (!charge(decoder.pendingBytes(), decoder.frameBytes())) {
             drop();
-        } else if (inflow.isWhole()) {
+        } else if (inflow.isFrameReserved()) {
             decoder.expectWhole();
         }
     }
@@ -138,7 +138,9 @@ final class FrameReader implements WireReceiver {
     }
 
     private boolean charge(int partBytes, int frameBytes) {
-        return frameCount > 0 ? inflow.readFrames(partBytes, frameBytes) : inflow.readMore(partBytes, frameBytes);
+        return frameCount > 0
+                ? inflow.onFramesProcessed(partBytes, frameBytes)
+                : inflow.onPartialFrame(partBytes, frameBytes);
     }
 
     private void postpone(ByteBuf bytes) {

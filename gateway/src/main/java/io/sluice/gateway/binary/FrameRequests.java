@@ -194,7 +194,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
                         it.prefetchBytes(),
                         it.ordersByKey(),
                         it.bounds(),
-                        it.lasting()));
+                        it.retainsMessages()));
     }
 
     private boolean serveDeferred(Frame frame) {
@@ -236,7 +236,8 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
             ask(
                     id,
                     ops -> ops.declare(it.action(), it.queue(), it.conditions(), it.spec()),
-                    now -> new Declared(id, now.created(), now.local(), now.messages(), now.consumers(), now.spec()));
+                    now -> new Declared(
+                            id, now.created(), now.temporary(), now.messages(), now.consumers(), now.spec()));
         } else if (frame instanceof ChangeRouting it) {
             int id = it.requestId();
             ask(id, ops -> ops.changeRouting(it.group(), it.change()), done -> new RoutingChanged(id));

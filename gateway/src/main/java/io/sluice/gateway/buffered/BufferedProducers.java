@@ -296,7 +296,7 @@ public final class BufferedProducers implements BufferedPublishers {
      * read more slowly, because refusing a publish costs as much as accepting it.
      */
     int refuse() {
-        inflow.rest(REST_MS);
+        inflow.stopReadingFor(REST_MS);
         return forecast.retryAfterMs();
     }
 

@@ -56,7 +56,7 @@ public final class ChargedInflow implements Inflow {
     private boolean awaitsMemory;
     private boolean paused;
     /** Whether all of the frame is charged. */
-    private boolean whole;
+    private boolean frameReserved;
 
     /** Starts and stops reading a socket, see {@code Wire#read}. */
     @FunctionalInterface
@@ -74,7 +74,7 @@ public final class ChargedInflow implements Inflow {
     }
 
     @Override
-    public boolean readMore(long partBytes, long wholeBytes) {
+    public boolean onPartialFrame(long partBytes, long wholeBytes) {
         if (!memory.isJoined()) {
             return true;
         }
@@ -90,7 +90,7 @@ public final class ChargedInflow implements Inflow {
     }
 
     @Override
-    public boolean readFrames(long partBytes, long wholeBytes) {
+    public boolean onFramesProcessed(long partBytes, long wholeBytes) {
         if (!memory.isJoined() || wholeBytes == 0 && memory.received().usedBytes() == 0) {
             return true;
         }
@@ -124,21 +124,21 @@ public final class ChargedInflow implements Inflow {
     }
 
     @Override
-    public boolean isWhole() {
-        return whole;
+    public boolean isFrameReserved() {
+        return frameReserved;
     }
 
     @Override
     public int maxReadBytes() {
         // What is read beyond the end of a frame has no grant either.
-        long grantedBytes = whole ? frameBytes - arrivedBytes : 0;
+        long grantedBytes = frameReserved ? frameBytes - arrivedBytes : 0;
         return grantedBytes >= READ_BYTES || !memory.received().lacksBudgetFor(READS_AHEAD * READ_BYTES)
                 ? READ_BYTES
                 : (int) Math.max(SMALL_READ_BYTES, grantedBytes);
     }
 
     @Override
-    public void rest(int ms) {
+    public void stopReadingFor(int ms) {
         restUntilNs = nowNs.getAsLong() + ms * 1_000_000L;
         stop();
     }
@@ -151,24 +151,24 @@ public final class ChargedInflow implements Inflow {
         BufferAccount received = memory.received();
         received.release(chargedBytes);
         chargedBytes = 0;
-        whole = false;
+        frameReserved = false;
         if (frameBytes == 0) {
             received.waitNoMore();
             return !received.isOver();
         }
-        whole = received.take(frameBytes);
-        chargedBytes = whole ? frameBytes : partBytes;
-        if (!whole) {
+        frameReserved = received.take(frameBytes);
+        chargedBytes = frameReserved ? frameBytes : partBytes;
+        if (!frameReserved) {
             received.addUngranted(partBytes);
         }
-        return whole;
+        return frameReserved;
     }
 
     private boolean tryAgain() {
         if (restUntilNs - nowNs.getAsLong() > 0) {
             return false;
         }
-        awaitsMemory = !whole && !tryToCharge(chargedBytes);
+        awaitsMemory = !frameReserved && !tryToCharge(chargedBytes);
         if (awaitsMemory) {
             return false;
         }

@@ -134,7 +134,7 @@ public final class ThrottledInput implements FrameInput {
     private void charge(boolean completed, int partialBytes) {
         long whole = Math.max(framing.announcedBytes(), partialFrameBytes);
         long part = Math.min(whole, framing.gatheredBytes() + partialBytes);
-        if (!(completed ? wire.inflow().readFrames(part, whole) : wire.inflow().readMore(part, whole))) {
+        if (!(completed ? wire.inflow().onFramesProcessed(part, whole) : wire.inflow().onPartialFrame(part, whole))) {
             overloaded();
         }
     }
@@ -144,7 +144,7 @@ public final class ThrottledInput implements FrameInput {
      * once.
      */
     private ByteBuf copyOf(ByteBuf input) {
-        int grantedBytes = wire.inflow().isWhole() ? Math.min(partialFrameBytes, MAX_AHEAD_BYTES) : 0;
+        int grantedBytes = wire.inflow().isFrameReserved() ? Math.min(partialFrameBytes, MAX_AHEAD_BYTES) : 0;
         return spare.buffer(Math.max(input.readableBytes(), grantedBytes)).writeBytes(input);
     }
 
@@ -165,7 +165,7 @@ public final class ThrottledInput implements FrameInput {
             wire.read(bytes == 0);
         }
         // A frame that was granted its memory while it arrived is not charged again for having to wait.
-        int grantedBytes = wire.inflow().isWhole() ? Math.min(bytes, partialFrameBytes) : 0;
+        int grantedBytes = wire.inflow().isFrameReserved() ? Math.min(bytes, partialFrameBytes) : 0;
         int moreBytes = bytes - grantedBytes - bufferedBytes;
         bufferedBytes += moreBytes;
         if (moreBytes <= 0 || boundedByWire) {

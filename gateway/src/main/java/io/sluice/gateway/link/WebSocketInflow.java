@@ -50,7 +50,7 @@ final class WebSocketInflow extends ChannelInboundHandlerAdapter {
 
     private boolean charge(boolean whole) {
         return whole
-                ? inflow.readFrames(frames.partBytes(), frames.wholeBytes())
-                : inflow.readMore(frames.partBytes(), frames.wholeBytes());
+                ? inflow.onFramesProcessed(frames.partBytes(), frames.wholeBytes())
+                : inflow.onPartialFrame(frames.partBytes(), frames.wholeBytes());
     }
 }

@@ -1,6 +1,6 @@
 package io.sluice.gateway.read;
 
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.queuegroups.api.StreamRead;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ final class GreatestTime {
     private static final long FIRST_STEP_MS = 1L << 41;
 
     private long wantedMs = StreamRead.GREATEST_TIME;
-    private @Nullable Place best;
+    private @Nullable OffsetInfo best;
 
     /** No message has a later timestamp than this. */
     private long ceilingMs = Long.MAX_VALUE;
@@ -42,7 +42,7 @@ final class GreatestTime {
 
     /** Records the result of a search. Returns the final result, or null if a further search is needed. */
     @Nullable
-    Place searched(Place found) {
+    OffsetInfo searched(OffsetInfo found) {
         boolean guessed = wantedMs == StreamRead.GREATEST_TIME;
         endOffset = guessed ? found.endOffset() : endOffset;
         if (found.timeMs() >= MIN_MS && found.offset() < endOffset) {

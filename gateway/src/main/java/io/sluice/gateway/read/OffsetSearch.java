@@ -1,7 +1,7 @@
 package io.sluice.gateway.read;
 
 import io.sluice.gateway.shards.QueueRef;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.gateway.spi.StreamReader.Search;
 import io.sluice.gateway.spi.StreamReader.Status;
 import io.sluice.queuegroups.api.StreamPage.Part;
@@ -29,7 +29,7 @@ final class OffsetSearch {
     /** The time limit of a search, which is shorter than the clients' timeouts. */
     private static final int TIMEOUT_MS = 20_000;
 
-    final Promise<List<Place>> result = Promise.promise();
+    final Promise<List<OffsetInfo>> result = Promise.promise();
     private final ReadScope scope;
     private final List<Item> items = new ArrayList<>();
     private final long beganMs;
@@ -42,7 +42,7 @@ final class OffsetSearch {
         long offset;
 
         @Nullable
-        Place place;
+        OffsetInfo place;
 
         @Nullable
         GreatestTime greatest;
@@ -62,7 +62,7 @@ final class OffsetSearch {
             return greatest == null ? search.timeMs() : greatest.wantedMs();
         }
 
-        void searched(Place found) {
+        void searched(OffsetInfo found) {
             place = greatest == null ? found : greatest.searched(found);
             offset = greatest == null ? 0 : greatest.fromOffset();
         }
@@ -95,7 +95,7 @@ final class OffsetSearch {
     private void locate(Item item, Map<Integer, Map<Item, Cursor>> byShard) {
         QueueRef queue = scope.locate(item.search.stream());
         if (queue == null) {
-            item.place = Place.of(Status.NOT_FOUND);
+            item.place = OffsetInfo.of(Status.NOT_FOUND);
             return;
         }
         if (item.queueId != queue.queueId()) {
@@ -120,7 +120,7 @@ final class OffsetSearch {
             Item item = asked.get(i);
             Part part = parts.get(i);
             if (!part.isUnavailable() && (part.timeMs() != StreamRead.NO_TIME || part.offset() == part.endOffset())) {
-                item.searched(new Place(
+                item.searched(new OffsetInfo(
                         Status.OK,
                         part.firstOffset(),
                         part.endOffset(),
@@ -134,7 +134,7 @@ final class OffsetSearch {
                 item.offset = part.offset();
             }
             if (item.place == null && elapsedMs >= (part.isUnavailable() ? OUTAGE_MS : TIMEOUT_MS)) {
-                item.place = Place.of(Status.UNAVAILABLE);
+                item.place = OffsetInfo.of(Status.UNAVAILABLE);
             }
         }
         if (--openCount == 0) {

@@ -3,7 +3,7 @@ package io.sluice.gateway.read;
 import io.sluice.gateway.flow.Throttle;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.StreamReader.From;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.gateway.spi.StreamReader.Status;
 import io.sluice.queuegroups.api.StreamPage.Part;
 import io.sluice.queuegroups.api.StreamPage.Unread;
@@ -143,12 +143,12 @@ final class PolledStream {
         return next;
     }
 
-    Place place() {
+    OffsetInfo place() {
         if (refusal != null || part.isUnavailable()) {
-            return Place.of(refusal == null ? Status.UNAVAILABLE : refusal);
+            return OffsetInfo.of(refusal == null ? Status.UNAVAILABLE : refusal);
         }
         Status status = part.contains(from.offset()) ? Status.OK : Status.OUT_OF_RANGE;
-        return new Place(
+        return new OffsetInfo(
                 status,
                 part.firstOffset(),
                 part.endOffset(),

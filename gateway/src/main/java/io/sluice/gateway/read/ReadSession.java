@@ -66,10 +66,10 @@ public final class ReadSession implements StreamReader {
     }
 
     @Override
-    public Future<Place> look(From stream) {
+    public Future<OffsetInfo> peekOffsets(From stream) {
         PolledStream polled = new PolledStream(stream);
-        Promise<Place> result = Promise.promise();
-        Future<Place> place = track(result, 1);
+        Promise<OffsetInfo> result = Promise.promise();
+        Future<OffsetInfo> place = track(result, 1);
         Runnable done = () -> result.tryComplete(polled.place());
         new PollWatch(scope, List.of(polled), new PollWatch.Goal(1, scope.nowMs(), held), place, done).begin();
         return place;
@@ -81,9 +81,9 @@ public final class ReadSession implements StreamReader {
     }
 
     @Override
-    public Future<List<Place>> find(List<Search> searches) {
+    public Future<List<OffsetInfo>> searchOffsets(List<Search> searches) {
         OffsetSearch search = new OffsetSearch(scope, searches);
-        Future<List<Place>> found = track(search.result, searches.size());
+        Future<List<OffsetInfo>> found = track(search.result, searches.size());
         search.step();
         return found;
     }
@@ -127,7 +127,7 @@ public final class ReadSession implements StreamReader {
             }
 
             @Override
-            public Future<Place> look(From stream) {
+            public Future<OffsetInfo> peekOffsets(From stream) {
                 return Future.failedFuture(noSession());
             }
 
@@ -137,7 +137,7 @@ public final class ReadSession implements StreamReader {
             }
 
             @Override
-            public Future<List<Place>> find(List<Search> searches) {
+            public Future<List<OffsetInfo>> searchOffsets(List<Search> searches) {
                 return Future.failedFuture(noSession());
             }
         };

@@ -4,7 +4,7 @@ import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.memory.BufferAccount;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.spi.StreamReader.From;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.gateway.spi.StreamReader.Polled;
 import io.sluice.gateway.spi.StreamReader.Sink;
 import io.sluice.queuegroups.api.StreamRead;
@@ -213,7 +213,7 @@ final class StreamPoll implements PageRead.Listener {
         result.tryFail(cause);
     }
 
-    private List<Place> places() {
+    private List<OffsetInfo> places() {
         return streams.stream().map(PolledStream::place).toList();
     }
 

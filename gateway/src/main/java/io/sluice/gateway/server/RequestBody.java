@@ -96,7 +96,7 @@ final class RequestBody {
         int bytes = gathered.length();
         if (bytes > maxBytes) {
             refuse(TOO_LARGE);
-        } else if (needsRoom(bytes) && !inflow.readMore(bytes, Math.max(bytes, announcedBytes))) {
+        } else if (needsRoom(bytes) && !inflow.onPartialFrame(bytes, Math.max(bytes, announcedBytes))) {
             refuse(OVERLOADED);
         } else {
             serve(() -> {

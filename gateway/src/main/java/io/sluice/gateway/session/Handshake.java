@@ -133,8 +133,8 @@ final class Handshake {
         if (login != null && ended != null && !(login.leftMs() <= 0 && link.awaitsRenewal())) {
             return new Dismissal(ErrorCode.UNAUTHENTICATED, ended, List.of());
         }
-        return loop.directory().isOutdated()
-                ? new Dismissal(ErrorCode.UNAVAILABLE, Directory.OUTDATED, List.of())
+        return loop.directory().isMissingChanges()
+                ? new Dismissal(ErrorCode.UNAVAILABLE, Directory.MISSING_CHANGES, List.of())
                 : null;
     }
 

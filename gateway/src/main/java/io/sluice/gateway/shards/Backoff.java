@@ -10,7 +10,7 @@ public final class Backoff {
     private static final int FIRST_MS = 25;
     private static final int MAX_MS = 1_000;
 
-    /** The pauses of this many attempts add up to 4.6 s, which is longer than a leader election takes. */
+    /** The number of attempts that outlast a leader election. Their pauses add up to 4.6 s. */
     private static final int ATTEMPTS_OF_AN_ELECTION = 9;
 
     private int attempts;

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * <em>Confined to:</em> one event loop.
  */
 final class ForwardedSequences implements RetransmissionTimer.Requester {
-    /** Two seconds. */
+    /** The number of {@link RetransmissionTimer} sweeps, of 250 ms each, after which an outcome is first queried. */
     private static final int OVERDUE_SWEEPS = 8;
 
     private final ShardLink shards;

@@ -38,12 +38,15 @@ import org.jspecify.annotations.Nullable;
  * follows later; see {@link ForwardedSequences}. <em>Confined to:</em> one event loop.
  */
 public final class InFlightPublishes {
-    /** The back-offs before this many retransmissions add up to 9.6 s. */
+    /**
+     * The maximum number of back-offs without progress; the next loss closes the producer. Together, these back-offs
+     * last 9.6 s.
+     */
     static final int MAX_ATTEMPTS = 14;
 
     private static final int SHARD_RETRY_MS = 250;
     private static final int MAX_PIECE_MESSAGES = 1 << 16;
-    /** These probes take over half a minute. */
+    /** The maximum number of probes without progress. Their timeouts add up to over half a minute. */
     static final int MAX_PROBES = 5;
 
     private final ShardLink shards;
@@ -72,11 +75,13 @@ public final class InFlightPublishes {
     private @Nullable PendingSkip skip;
 
     /**
-     * The maximum number of messages in a command, or 0 for no limit. It is set when the shard has accepted only the
-     * first messages of a command, because evaluating selectors for them used up the command's work budget.
+     * The maximum number of messages in a <em>piece</em> of a command, or 0 if commands are not cut. It is set when the
+     * shard has accepted only the first messages of a command, because it limits the work of evaluating selectors for
+     * one command.
      *
-     * <p>While it is set, commands are cut into <em>pieces</em>, and only one piece is in flight. Any command in flight
-     * behind a partly accepted one would take space in the Raft log, only to be refused as out of sequence.
+     * <p>While it is set, commands are cut into pieces, and only one piece is in flight. Any command in flight behind a
+     * partly accepted one would take space in the Raft log, only to be refused as out of sequence. The limit has two
+     * exceptions: an atomic publish is never cut, and {@link #overdue} sends the whole oldest command as its probe.
      */
     private long maxPieceMessages;
 
@@ -256,7 +261,7 @@ public final class InFlightPublishes {
         forwarded.stillForwarding();
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
         long last = clampToSent(reportedLast);
-        if (last < from || missing(first)) {
+        if (last < from || retransmitIfGapBefore(first)) {
             return 0;
         }
         forwarded.add(from, last);
@@ -273,7 +278,7 @@ public final class InFlightPublishes {
     private long confirmNext(long first, long reportedLast, long firstOffset) {
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
         long last = clampToSent(reportedLast);
-        if (last < from || missing(first)) {
+        if (last < from || retransmitIfGapBefore(first)) {
             return 0;
         }
         if (firstOffset == 0) {
@@ -324,7 +329,7 @@ public final class InFlightPublishes {
             return 0;
         }
         // The gateway sends contiguous sequence numbers, so a gap at the shard means that a command was lost.
-        if (!event.code().usesSequence() || missing(event.firstSequence())) {
+        if (!event.code().usesSequence() || retransmitIfGapBefore(event.firstSequence())) {
             lost();
             return 0;
         }
@@ -388,7 +393,7 @@ public final class InFlightPublishes {
     }
 
     /** Returns whether outcomes before this sequence number are missing, and schedules a retransmission if so. */
-    private boolean missing(long first) {
+    private boolean retransmitIfGapBefore(long first) {
         boolean gap = first > unresolved.resolvedSequence() + 1;
         if (gap) {
             lost();

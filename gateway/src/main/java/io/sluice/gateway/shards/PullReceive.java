@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PullReceive implements RetransmissionTimer.Requester {
     private static final int OVERDUE_SWEEPS = 4;
-    /** The number of retransmissions after the request's wait time, before the client is refused. They take 8 s. */
+    /**
+     * The number of retransmissions after the request's wait time, before the client is refused. Their timeouts add up
+     * to 8 s.
+     */
     private static final int MAX_REPEATS = 5;
 
     private final GroupReceives group;

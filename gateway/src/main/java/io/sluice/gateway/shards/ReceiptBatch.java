@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 final class ReceiptBatch {
-    /** The last of these retransmissions is sent after about 15 s, and times out 8 s later. */
+    /** The maximum number of retransmissions. The last one is sent after about 15 s, and times out 8 s later. */
     private static final int MAX_REPEATS = 4;
 
     private final List<ReceiptSettles.Waiting> settlements;

@@ -71,7 +71,7 @@ public final class SessionStateLink implements ConsumerProbe.Target {
 
     public void claim(ClaimCommand claim) {
         if (owner != null) {
-            claiming = ShardCall.start(shards, route, claim, ShardCall.HALF_A_MINUTE, this::answered);
+            claiming = ShardCall.start(shards, route, claim, ShardCall.DEFAULT_MAX_REPEATS, this::answered);
             sender = claiming.sender();
             if (claim.willCount() > 0) {
                 // After this time, the shard may have considered this gateway lost and published the will. A later

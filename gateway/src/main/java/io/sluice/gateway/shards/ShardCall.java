@@ -13,8 +13,11 @@ import java.util.function.Consumer;
  * <p><em>Confined to:</em> one event loop.
  */
 public final class ShardCall {
-    /** The value of {@code maxRepeats} with which a call times out after about half a minute. */
-    public static final int HALF_A_MINUTE = 5;
+    /**
+     * The usual value of {@code maxRepeats}. With this many retransmissions, a call times out after about half a
+     * minute.
+     */
+    public static final int DEFAULT_MAX_REPEATS = 5;
 
     /** The value of {@code maxRepeats} with which a call never times out. */
     public static final int UNTIL_ANSWERED = Integer.MAX_VALUE;

@@ -141,7 +141,7 @@ final class LinkPartition implements AdapterAppender.Appended {
                 session.source(number), source.queueId(), position, (int) Math.min(readBytes, pageBytes));
     }
 
-    void polled(StreamReader.Place place, @Nullable LinkPage page) {
+    void polled(StreamReader.OffsetInfo place, @Nullable LinkPage page) {
         phase = Phase.READABLE;
         if (place.status() != StreamReader.Status.OK && place.status() != StreamReader.Status.OUT_OF_RANGE) {
             pause(SOURCE_UNAVAILABLE);

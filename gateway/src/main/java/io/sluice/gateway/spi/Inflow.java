@@ -17,7 +17,7 @@ public interface Inflow {
      * @param wholeBytes the size of the frame, as far as it is known
      * @return false if the connection must end, because it uses memory that other clients need
      */
-    boolean readMore(long partBytes, long wholeBytes);
+    boolean onPartialFrame(long partBytes, long wholeBytes);
 
     /**
      * Reports that whole frames were read and processed.
@@ -26,10 +26,10 @@ public interface Inflow {
      * @param wholeBytes the size of that frame, as far as it is known
      * @return false if the connection must end, because its tenant uses memory that other clients need
      */
-    boolean readFrames(long partBytes, long wholeBytes);
+    boolean onFramesProcessed(long partBytes, long wholeBytes);
 
     /** Returns whether memory is reserved for all of the incomplete frame. */
-    boolean isWhole();
+    boolean isFrameReserved();
 
     /**
      * Returns the maximum size of the next read from the socket. Bytes can be counted only after they were read.
@@ -38,8 +38,8 @@ public interface Inflow {
      */
     int maxReadBytes();
 
-    /** Stops reading for this time, because the client sends more than the node can accept. */
-    void rest(int ms);
+    /** Stops reading the socket for this time, because the client sends more than the node can accept. */
+    void stopReadingFor(int ms);
 
     /**
      * Charges input that was read and must wait to be processed. Release it with a negative {@link #charge}.
@@ -58,7 +58,10 @@ public interface Inflow {
     /** Returns whether the tenant would stay within its share of memory if this much more were charged. */
     boolean hasRoomFor(long bytes);
 
-    /** Records whether the protocol has paused its input, for example until its publishes have outcomes. */
+    /**
+     * Records whether the protocol has paused its input, for example until its publishes have outcomes. This affects
+     * {@link #readHold}, and neither stops nor resumes reading.
+     */
     void paused(boolean on);
 
     /**

@@ -47,7 +47,8 @@ public interface Operations {
      * Describes a consumer that has been opened or resumed.
      *
      * @param consumerId the id with which another connection can resume the consumer
-     * @param lasting whether messages are known to be retained when no consumer is left; false after a resume
+     * @param retainsMessages whether the queue or subscription certainly keeps its messages when it has no consumer;
+     *     false after a resume
      * @param offset for a consumer of one stream or one partition, the lowest offset that its subscription had not
      *     acked when it subscribed, after any seek; the stream's next offset if all were acked. Otherwise 0, also after
      *     a resume
@@ -59,7 +60,7 @@ public interface Operations {
             int prefetchBytes,
             boolean ordersByKey,
             QueueBounds bounds,
-            boolean lasting,
+            boolean retainsMessages,
             long offset) {}
 
     /**
@@ -97,12 +98,8 @@ public interface Operations {
      */
     record Page(long next, List<Item> items) {}
 
-    /**
-     * Describes a queue after a declaration.
-     *
-     * @param local whether it is a temporary queue
-     */
-    record DeclareResult(boolean created, boolean local, long messages, int consumers, LocalQueueSpec spec) {}
+    /** Describes a queue after a declaration. */
+    record DeclareResult(boolean created, boolean temporary, long messages, int consumers, LocalQueueSpec spec) {}
 
     /**
      * A claimed session state.
@@ -116,7 +113,8 @@ public interface Operations {
      *
      * @param state the entries to set; an empty value removes its entry
      * @param leave whether the connection gives up its claim
-     * @param expiryMs the new expiry time, or a negative number to keep the current one
+     * @param expiryMs how long the session state remains after its connection has left, or a negative number to keep
+     *     the current duration
      */
     record SessionStateChange(Map<String, String> state, boolean dropWill, boolean leave, long expiryMs) {
         /** Ends the session state at once, without publishing its will. */
@@ -131,9 +129,10 @@ public interface Operations {
     Future<ClientProducer> openProducer(ClientProducer.OpenRequest requested, ClientProducer.Listener listener);
 
     /**
-     * Returns the producer with this handle, or null if it has ended.
+     * Returns the producer with this handle, or null if there is none. If the handle was never opened, this method also
+     * reports a protocol violation by the client; it does not throw.
      *
-     * @param use names the request in the error for a handle that was never opened
+     * @param use names the request in the text of that violation
      */
     @Nullable
     ClientProducer producer(int handle, String use);
@@ -161,7 +160,10 @@ public interface Operations {
      */
     void settle(int handle, @Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags);
 
-    /** Sends the acks that the node has delayed to their shard. Only a client with {@code DELAYED_ACKS} has any. */
+    /**
+     * Sends a consumer's delayed acks to its shard now. The gateway delays acks only for a client with the feature
+     * {@code DELAYED_ACKS}.
+     */
     void flushAcks(int handle);
 
     /**
@@ -237,7 +239,11 @@ public interface Operations {
      */
     Future<DeferralOutcome> decide(String queue, String id, Decision decision, long token);
 
-    /** Decides for a client that has no token. A retry applies to whichever message has the id at that time. */
+    /**
+     * Like {@link #decide(String, String, Decision, long)}, for a protocol whose requests carry no token. Each call
+     * generates a random token. So the client's retry counts as a new decision, and applies to whichever message has
+     * the id at that time.
+     */
     default Future<DeferralOutcome> decide(String queue, String id, Decision decision) {
         return decide(queue, id, decision, ThreadLocalRandom.current().nextLong());
     }

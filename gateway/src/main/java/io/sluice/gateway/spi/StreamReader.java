@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface StreamReader {
-    /** The time of a {@link Search} that requests only the stream's first offset, end offset and size. */
+    /** The value of {@link Search#timeMs} that requests only the stream's first offset, end offset and size. */
     long NO_TIME = StreamRead.NO_TIME;
 
-    /** The time of a {@link Search} for the first message with the stream's greatest timestamp. */
+    /** The value of {@link Search#timeMs} that finds the first message with the stream's greatest timestamp. */
     long GREATEST_TIME = StreamRead.GREATEST_TIME;
 
     /**
@@ -51,7 +51,7 @@ public interface StreamReader {
      * Returns the offsets at which a poll would begin, without reading or counting a message. Requires the permission
      * {@code consume}.
      */
-    Future<Place> look(From stream);
+    Future<OffsetInfo> peekOffsets(From stream);
 
     /**
      * Sets the listener that is called whenever a poll is delayed by a rate limit, a shortage of memory, or a shard
@@ -62,10 +62,10 @@ public interface StreamReader {
     void whenHeld(LongConsumer listener);
 
     /**
-     * Finds offsets, as of a moment after the call. The caller checks the permission, since its protocol may show
-     * offsets to publishers too.
+     * Finds offsets by timestamp, like Kafka's ListOffsets. The results reflect the streams at some moment after the
+     * call began. The caller checks the permission, since its protocol may show offsets to publishers too.
      */
-    Future<List<Place>> find(List<Search> searches);
+    Future<List<OffsetInfo>> searchOffsets(List<Search> searches);
 
     /**
      * A stream to read, and the offset at which to begin.
@@ -120,7 +120,7 @@ public interface StreamReader {
      * @param filled the sink with the messages, which the caller now owns; null if there are no messages
      */
     record Polled(
-            List<Place> places, int throttleMs, @Nullable Sink filled) {}
+            List<OffsetInfo> places, int throttleMs, @Nullable Sink filled) {}
 
     /**
      * The status and offsets of one stream, as the result of a poll or search.
@@ -131,7 +131,7 @@ public interface StreamReader {
      * @param storedBytes the size of all messages of the stream after a search without a time; otherwise 0
      * @param stableOffset the first offset of an unfinished transaction; the end offset if there is none
      */
-    record Place(
+    record OffsetInfo(
             Status status,
             long firstOffset,
             long endOffset,
@@ -139,8 +139,8 @@ public interface StreamReader {
             long timeMs,
             long storedBytes,
             long stableOffset) {
-        public static Place of(Status refusal) {
-            return new Place(
+        public static OffsetInfo of(Status refusal) {
+            return new OffsetInfo(
                     refusal,
                     /* firstOffset= */ 0,
                     /* endOffset= */ 0,

@@ -43,7 +43,7 @@ final class InflowTest {
         for (int i = 0; i < count; i++) {
             Client client = new Client(1);
             clients.add(client);
-            assertThat(client.inflow.readFrames(2048, 4 * MB)).isTrue();
+            assertThat(client.inflow.onFramesProcessed(2048, 4 * MB)).isTrue();
         }
         return clients;
     }
@@ -54,7 +54,7 @@ final class InflowTest {
         assertThat(node.received().usedBytes()).isLessThan(24 * MB);
         assertThat(clients.stream().filter(client -> client.wire.reads)).hasSizeBetween(2, 6);
         Client neighbour = new Client(2);
-        assertThat(neighbour.inflow.readFrames(2048, 4 * MB)).isTrue();
+        assertThat(neighbour.inflow.onFramesProcessed(2048, 4 * MB)).isTrue();
         assertThat(neighbour.wire.reads).isTrue();
     }
 
@@ -62,7 +62,7 @@ final class InflowTest {
     void hundredsOfClientsThatBeginLargeFramesKeepTheirConnections() {
         for (int i = 0; i < 480; i++) {
             Client client = new Client(1 + i % 4);
-            assertThat(client.inflow.readFrames(client.inflow.maxReadBytes(), MB))
+            assertThat(client.inflow.onFramesProcessed(client.inflow.maxReadBytes(), MB))
                     .isTrue();
             assertThat(client.inflow.maxReadBytes() == 64 * 1024)
                     .as("reads in full")
@@ -73,9 +73,9 @@ final class InflowTest {
     @Test
     void whileMemoryIsShortLittleIsReadBeyondTheEndOfAFrame() {
         Client first = new Client(1);
-        first.inflow.readFrames(2048, MB);
+        first.inflow.onFramesProcessed(2048, MB);
         halfFrames(114);
-        first.inflow.readMore(MB - 10_000, MB);
+        first.inflow.onPartialFrame(MB - 10_000, MB);
         assertThat(first.inflow.maxReadBytes()).isEqualTo(10_000);
     }
 
@@ -84,7 +84,7 @@ final class InflowTest {
         for (long tenant : new long[] {1, 2, 3, 4, 1}) {
             for (int i = 0; i < 60; i++) {
                 Client client = new Client(tenant);
-                assertThat(client.inflow.readFrames(client.inflow.maxReadBytes(), MB))
+                assertThat(client.inflow.onFramesProcessed(client.inflow.maxReadBytes(), MB))
                         .isTrue();
             }
         }
@@ -97,19 +97,19 @@ final class InflowTest {
         wire.memory().join(1, 1);
         wire.outflow().deliver(64 * MB);
         assertThat(wire.writable()).isFalse();
-        assertThat(wire.inflow().readFrames(2048, 4 * MB)).isTrue();
-        assertThat(wire.inflow().readFrames(0, 0)).isTrue();
+        assertThat(wire.inflow().onFramesProcessed(2048, 4 * MB)).isTrue();
+        assertThat(wire.inflow().onFramesProcessed(0, 0)).isTrue();
         assertThat(wire.reads).isTrue();
     }
 
     @Test
     void strangersWithHalfFramesKeepNobodyFromLoggingIn() {
         for (int i = 0; i < 1_000; i++) {
-            assertThat(new Client().inflow.readMore(2048, 4 * MB)).isTrue();
+            assertThat(new Client().inflow.onPartialFrame(2048, 4 * MB)).isTrue();
         }
         assertThat(node.received().usedBytes()).isZero();
         Client client = new Client();
-        assertThat(client.inflow.readMore(100, 300)).isTrue();
+        assertThat(client.inflow.onPartialFrame(100, 300)).isTrue();
         assertThat(client.wire.reads).isTrue();
     }
 
@@ -117,17 +117,17 @@ final class InflowTest {
     void halfFrameBehindALoginIsCharged() {
         Client client = new Client();
         client.memory.join(1, 1);
-        assertThat(client.inflow.readFrames(2048, 4 * MB)).isTrue();
+        assertThat(client.inflow.onFramesProcessed(2048, 4 * MB)).isTrue();
         assertThat(client.memory.received().usedBytes()).isEqualTo(4 * MB);
     }
 
     @Test
     void frameThatWasBegunIsFinishedWhateverComesMeanwhile() {
         Client first = new Client(1);
-        first.inflow.readFrames(2048, 4 * MB);
+        first.inflow.onFramesProcessed(2048, 4 * MB);
         halfFrames(114);
-        assertThat(first.inflow.readMore(MB, 4 * MB)).isTrue();
-        assertThat(first.inflow.readFrames(0, 0)).isTrue();
+        assertThat(first.inflow.onPartialFrame(MB, 4 * MB)).isTrue();
+        assertThat(first.inflow.onFramesProcessed(0, 0)).isTrue();
         assertThat(first.memory.received().usedBytes()).isZero();
         assertThat(first.wire.reads).isTrue();
     }
@@ -154,18 +154,18 @@ final class InflowTest {
     @Test
     void frameThatCreepsInMustEndOnlyWhileOthersWaitForMemory() {
         Client creeping = new Client(1);
-        creeping.inflow.readFrames(2048, 4 * MB);
+        creeping.inflow.onFramesProcessed(2048, 4 * MB);
         time.pass(2 * SLOW_MS);
-        assertThat(creeping.inflow.readMore(2049, 4 * MB)).isTrue();
+        assertThat(creeping.inflow.onPartialFrame(2049, 4 * MB)).isTrue();
         new Client(2).memory.received().add(40 * MB);
-        new Client(3).inflow.readFrames(2048, 4 * MB);
-        assertThat(creeping.inflow.readMore(2050, 4 * MB)).isFalse();
+        new Client(3).inflow.onFramesProcessed(2048, 4 * MB);
+        assertThat(creeping.inflow.onPartialFrame(2050, 4 * MB)).isFalse();
     }
 
     @Test
     void clientThatRestsIsReadOnAfterThat() {
         Client client = new Client(1);
-        client.inflow.rest(100);
+        client.inflow.stopReadingFor(100);
         assertThat(client.wire.reads).isFalse();
         time.pass(90);
         assertThat(client.wire.reads).isFalse();
@@ -178,7 +178,7 @@ final class InflowTest {
         new Client(1).memory.received().add(100 * MB);
         Client small = new Client(2);
         small.memory.received().add(1000);
-        assertThat(small.inflow.readFrames(300, 600)).isTrue();
+        assertThat(small.inflow.onFramesProcessed(300, 600)).isTrue();
         assertThat(small.wire.reads).isTrue();
     }
 
@@ -186,14 +186,14 @@ final class InflowTest {
     void tenantThatHoldsMuchOfAFullNodeLosesTheConnectionThatSendsMore() {
         Client flood = new Client(1);
         flood.memory.received().add(100 * MB);
-        assertThat(flood.inflow.readFrames(0, 0)).isFalse();
+        assertThat(flood.inflow.onFramesProcessed(0, 0)).isFalse();
     }
 
     /** Others hold most of the node's memory, and someone waits for more than is left. */
     private Client shortage() {
         new Client(8).memory.received().add(30 * MB);
         Client waiting = new Client(9);
-        assertThat(waiting.inflow.readMore(2048, 4 * MB)).isTrue();
+        assertThat(waiting.inflow.onPartialFrame(2048, 4 * MB)).isTrue();
         assertThat(waiting.wire.reads).isFalse();
         return waiting;
     }
@@ -203,10 +203,10 @@ final class InflowTest {
         Client client = new Client(1);
         time.pass(10 * SLOW_MS);
         shortage();
-        assertThat(client.inflow.readMore(100, 1000)).isTrue();
-        assertThat(client.inflow.readMore(200, 1000)).isTrue();
+        assertThat(client.inflow.onPartialFrame(100, 1000)).isTrue();
+        assertThat(client.inflow.onPartialFrame(200, 1000)).isTrue();
         time.pass(SLOW_MS);
-        assertThat(client.inflow.readMore(300, 1000)).isFalse();
+        assertThat(client.inflow.onPartialFrame(300, 1000)).isFalse();
     }
 
     /** Of a WebSocket: they belong to no message. */
@@ -215,16 +215,16 @@ final class InflowTest {
         Client client = new Client(1);
         time.pass(10 * SLOW_MS);
         shortage();
-        assertThat(client.inflow.readMore(0, 0)).isTrue();
+        assertThat(client.inflow.onPartialFrame(0, 0)).isTrue();
     }
 
     @Test
     void frameThatCreepsInByFragmentsMustEndToo() {
         Client client = new Client(1);
         shortage();
-        assertThat(client.inflow.readMore(100, 100)).isTrue();
+        assertThat(client.inflow.onPartialFrame(100, 100)).isTrue();
         time.pass(SLOW_MS);
-        assertThat(client.inflow.readMore(200, 200)).isFalse();
+        assertThat(client.inflow.onPartialFrame(200, 200)).isFalse();
     }
 
     /** With TLS one read may bring more after reading was stopped. */
@@ -232,15 +232,15 @@ final class InflowTest {
     void frameThatCameWholeWhileItWaitedForMemoryKeepsNoneFromOthers() {
         Client waiting = shortage();
         assertThat(waiting.memory.received().isScarce()).isTrue();
-        assertThat(waiting.inflow.readFrames(0, 0)).isTrue();
+        assertThat(waiting.inflow.onFramesProcessed(0, 0)).isTrue();
         assertThat(waiting.memory.received().isScarce()).isFalse();
     }
 
     @Test
     void frameThatWasBegunKeepsItsMemoryWhileItsClientRests() {
         Client client = new Client(1);
-        client.inflow.readFrames(2048, 4 * MB);
-        client.inflow.rest(100);
+        client.inflow.onFramesProcessed(2048, 4 * MB);
+        client.inflow.stopReadingFor(100);
         new Client(1).memory.received().add(20 * MB);
         time.pass(110);
         assertThat(client.wire.reads).isTrue();
@@ -251,7 +251,7 @@ final class InflowTest {
     void partsOfFramesThatFindNoRoomLeaveOthersTheirs() {
         for (int i = 0; i < 2_000; i++) {
             Client client = new Client(1);
-            if (!client.inflow.readMore(64 << 10, 4 * MB)) {
+            if (!client.inflow.onPartialFrame(64 << 10, 4 * MB)) {
                 client.close();
             }
         }

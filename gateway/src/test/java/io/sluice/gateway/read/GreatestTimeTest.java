@@ -3,7 +3,7 @@ package io.sluice.gateway.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.spi.StreamReader;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +18,7 @@ class GreatestTimeTest {
     void anyGuessLeadsToTheFirstGreatestMessageWhileLaterOnesArrive(long guessMs) {
         List<Long> times = new ArrayList<>(List.of(-1L, 7L, GREATEST_MS - 1, GREATEST_MS, 9L, GREATEST_MS));
         GreatestTime search = new GreatestTime();
-        Place result = search.searched(find(times, guessMs));
+        OffsetInfo result = search.searched(find(times, guessMs));
         int count = 1;
         for (; result == null && count <= 66; count++) {
             times.add(GREATEST_MS + 1_000_000L * count);
@@ -28,13 +28,13 @@ class GreatestTimeTest {
         assertThat(count).isLessThanOrEqualTo(guessMs == GREATEST_MS ? 2 : 66);
     }
 
-    private static Place find(List<Long> times, long wantedMs) {
+    private static OffsetInfo find(List<Long> times, long wantedMs) {
         int at = 0;
         while (at < times.size() && times.get(at) < wantedMs) {
             at++;
         }
         long end = times.size() + 1L;
-        return new Place(
+        return new OffsetInfo(
                 StreamReader.Status.OK,
                 1,
                 end,

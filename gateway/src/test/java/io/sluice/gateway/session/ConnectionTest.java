@@ -259,7 +259,7 @@ final class ConnectionTest {
     @Test
     void anOutdatedDirectoryEndsEverySession() {
         Client acme = harness.connected("acme");
-        harness.tenants.outdated = true;
+        harness.tenants.missingChanges = true;
         harness.time.pass(2000);
         assertThat(acme.link.last(GoAway.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(acme.link.closed()).isTrue();

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * may not publish, and those with {@code -admin} may manage. Safe for any thread.
  */
 public final class FakeTenants implements Directory, Admission {
-    public volatile boolean outdated;
+    public volatile boolean missingChanges;
     public volatile boolean caughtUp = true;
     public volatile int version = 1;
 
@@ -412,8 +412,8 @@ public final class FakeTenants implements Directory, Admission {
     }
 
     @Override
-    public boolean isOutdated() {
-        return outdated;
+    public boolean isMissingChanges() {
+        return missingChanges;
     }
 
     @Override

@@ -34,7 +34,7 @@ final class JoinRequester implements AutoCloseable {
     private final Replica replica;
     private final ReplicaFile file;
     private final Map<String, SocketAddress> peers;
-    private final LocalReplica local;
+    private final LocalReplica localReplica;
     private final BiFunction<String, Question, CompletableFuture<Answer>> ask;
     private final String log;
     private final String self;
@@ -70,7 +70,7 @@ final class JoinRequester implements AutoCloseable {
             Map<String, SocketAddress> peers,
             BiFunction<String, Question, CompletableFuture<Answer>> ask) {}
 
-    JoinRequester(Parts parts, Replica replica, ReplicaFile file, LocalReplica local) {
+    JoinRequester(Parts parts, Replica replica, ReplicaFile file, LocalReplica localReplica) {
         this.vertx = parts.vertx();
         this.log = parts.log();
         this.self = parts.self();
@@ -78,7 +78,7 @@ final class JoinRequester implements AutoCloseable {
         this.ask = parts.ask();
         this.replica = replica;
         this.file = file;
-        this.local = local;
+        this.localReplica = localReplica;
         this.joined = replica.stage() == Stage.MEMBER;
     }
 
@@ -92,16 +92,16 @@ final class JoinRequester implements AutoCloseable {
     }
 
     private synchronized void askAll() {
-        if (done || (joined && local.hasLeader())) {
+        if (done || (joined && localReplica.hasLeader())) {
             refusals = 0;
             return;
         }
-        if (!joined && local.leads()) {
+        if (!joined && localReplica.leads()) {
             joined = true;
             var unused = vertx.executeBlocking(this::noteJoined);
             return;
         }
-        Question question = new Question(log, self, replica.incarnation(), local.lastIndex());
+        Question question = new Question(log, self, replica.incarnation(), localReplica.lastIndex());
         for (String peer : peers.keySet()) {
             if (!peer.equals(self)) {
                 var unused = ask.apply(peer, question).thenAccept(answer -> answered(peer, answer));
@@ -137,7 +137,7 @@ final class JoinRequester implements AutoCloseable {
         }
         if (joined) {
             if (answer.verdict() == Verdict.REFUSED && ++refusals == REFUSALS_UNTIL_REMOVED) {
-                local.removed(answer.why());
+                localReplica.removed(answer.why());
             }
             return;
         }

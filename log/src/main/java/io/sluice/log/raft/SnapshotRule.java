@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Decides when a log's next snapshot is due. {@link Snapshots} reports each applied entry to it. A snapshot is normally
  * due after {@code log.snapshotLogBytes} of uncompressed entries. Three rules change that.
  *
- * <p><b>Earlier, to keep restarts short.</b> A start replays the entries after the newest snapshot. Small entries and
+ * <p><b>Earlier, to keep restarts short.</b> Startup replays the entries after the newest snapshot. Small entries and
  * expensive commands make that replay long before the byte limit is reached, so the number of entries and their apply
  * time have limits too. These limits double while the segment that is being written is not nearly full. They apply only
  * once the entries have taken ten times as long to apply as the newest snapshot took to write, so that a large state is

@@ -140,7 +140,7 @@ final class Snapshots implements AutoCloseable {
         }
     }
 
-    /** Takes a snapshot unless a start would replay very little. The future also waits for a running snapshot. */
+    /** Takes a snapshot unless startup would replay very little. The future also waits for a running snapshot. */
     CompletableFuture<Void> takeBeforeStop() {
         if (rule.isDueAtStop()) {
             return take();

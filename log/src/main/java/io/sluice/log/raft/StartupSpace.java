@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * open.
  */
 public final class StartupSpace {
-    /** Limits the freed space. Some file systems report it late, and a start must not use up the emergency space. */
+    /** Limits the freed space. Some file systems report it late, and startup must not use up the emergency space. */
     private static final int MAX_STEPS = 8;
 
     private StartupSpace() {}

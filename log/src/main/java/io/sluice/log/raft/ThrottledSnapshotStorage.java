@@ -51,7 +51,7 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
     @Override
     public boolean init(Void none) {
         try {
-            if (Files.exists(temporary) && !isWhole()) {
+            if (Files.exists(temporary) && !isComplete()) {
                 FileUtils.forceDelete(temporary.toFile());
             }
         } catch (IOException e) {
@@ -61,7 +61,7 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
         return super.init(none);
     }
 
-    private boolean isWhole() throws IOException {
+    private boolean isComplete() throws IOException {
         File table = temporary.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toFile();
         LocalSnapshotMetaTable listed = new LocalSnapshotMetaTable(options);
         return table.exists()

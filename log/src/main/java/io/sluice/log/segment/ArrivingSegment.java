@@ -43,7 +43,7 @@ public final class ArrivingSegment {
 
     private void readHeader() {
         if (codec == null) {
-            unreadable = !SegmentHeader.isWhole(partial) || !SegmentHeader.isKnown(partial);
+            unreadable = !SegmentHeader.isIntact(partial) || !SegmentHeader.hasSupportedVersion(partial);
             codec = new RecordCodec(SegmentHeader.of(partial).generation());
             headerOffset = SegmentHeader.BYTES;
             return;

@@ -5,11 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The range of log indexes that Raft still needs. A {@link SegmentStore} may also contain older entries, for their
- * messages, so the start of the range is stored in a small file. The end is derived from the segments.
+ * The range of log indexes that Raft still needs. A {@link SegmentStore} may also contain older entries, because queues
+ * still refer to the messages in them. So the first index of the range is stored in a small file. The last index is
+ * derived from the segments.
  *
- * <p><em>Invariants:</em> the start never decreases, and {@code last >= first - 1}. Any thread may read the bounds, and
- * {@link #save} is synchronized.
+ * <p><em>Invariant:</em> {@code last >= first - 1}. The caller must never lower the first index; {@link #setFirst} does
+ * not check that. Any thread may read the bounds, and {@link #save} is synchronized.
  */
 final class IndexRange {
     private final SmallFile file;
@@ -22,7 +23,7 @@ final class IndexRange {
     }
 
     /**
-     * Loads the range at a start, and checks that the segments contain all its entries.
+     * Loads the range at startup, and checks that the segments contain all its entries.
      *
      * @param resetTo the index at which the log continued after it was last emptied for a snapshot, or 0
      */
@@ -71,7 +72,7 @@ final class IndexRange {
         last = index;
     }
 
-    /** Makes the start durable. */
+    /** Makes the first index durable, if it has changed. */
     synchronized void save() throws IOException {
         long current = first;
         if (current != savedFirst) {

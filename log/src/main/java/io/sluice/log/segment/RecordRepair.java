@@ -49,7 +49,7 @@ public final class RecordRepair {
      */
     boolean repair(long offset) throws IOException {
         try (LogFile file = files.open(path, true)) {
-            if (!fix(file, 0, SegmentHeader.USED_BYTES, SegmentHeader::isWhole)) {
+            if (!fix(file, 0, SegmentHeader.USED_BYTES, SegmentHeader::isIntact)) {
                 return false;
             }
             SegmentHeader header = SegmentHeader.read(file, path);

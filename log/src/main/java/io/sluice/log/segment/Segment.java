@@ -238,7 +238,7 @@ final class Segment {
         if (body.hasRemaining()) {
             file().read(body, (long) at + RecordCodec.HEADER_BYTES + here);
         }
-        boolean whole = !body.hasRemaining() && codec.bodyCrc(body.flip()) == found.bodyCrc();
-        return whole ? body.asReadOnlyBuffer() : null;
+        boolean intact = !body.hasRemaining() && codec.bodyCrc(body.flip()) == found.bodyCrc();
+        return intact ? body.asReadOnlyBuffer() : null;
     }
 }

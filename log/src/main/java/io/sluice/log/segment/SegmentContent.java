@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * Segments are append-only, so the log removes entries by appending such a record ({@link RecordType}).
  *
  * <p>The summary is built record by record while the segment is written or scanned. It is stored as the body of the
- * segment's last record, the <em>seal</em>, so that a start need not scan the file. That body is called the footer.
+ * segment's last record, the <em>seal</em>, so that startup need not scan the file. That body is called the footer.
  *
  * <p><em>Confined to:</em> the store's writer thread, except for {@link #offsets} and {@link #usedBytes}.
  */

@@ -30,10 +30,10 @@ record SegmentHeader(long sequence, long generation, int sizeBytes) {
     static SegmentHeader read(LogFile file, Path path) throws IOException {
         ByteBuffer in = ByteBuffer.allocate(USED_BYTES);
         file.read(in, 0);
-        if (in.hasRemaining() || !isWhole(in)) {
+        if (in.hasRemaining() || !isIntact(in)) {
             throw new DamagedLogException(path.toString(), 0, "its segment header is not what was written");
         }
-        if (!isKnown(in)) {
+        if (!hasSupportedVersion(in)) {
             throw new IOException(path + " has segment format " + in.getInt(4) + ", this version reads "
                     + FORMAT_VERSION + ": use the version that wrote it");
         }
@@ -45,11 +45,12 @@ record SegmentHeader(long sequence, long generation, int sizeBytes) {
         return new SegmentHeader(bytes.getLong(8), bytes.getLong(16), bytes.getInt(24));
     }
 
-    static boolean isKnown(ByteBuffer bytes) {
+    static boolean hasSupportedVersion(ByteBuffer bytes) {
         return bytes.getInt(4) == FORMAT_VERSION;
     }
 
-    static boolean isWhole(ByteBuffer bytes) {
+    /** Returns whether the magic number and the CRC are correct. */
+    static boolean isIntact(ByteBuffer bytes) {
         return bytes.getInt(0) == MAGIC && bytes.getInt(28) == crc(bytes);
     }
 

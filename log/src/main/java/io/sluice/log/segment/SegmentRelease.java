@@ -10,9 +10,12 @@ import java.util.Set;
 
 /**
  * Removes from a {@link SegmentStore} the segments that are no longer needed, and passes their files to
- * {@link ReleasedFiles} for reuse. A segment is released when it is <em>sealed</em> (nothing more is appended to it),
- * <em>dead</em> (no durable state refers to its messages), and below the durable start of the <em>Raft range</em> (the
- * entries that Raft still needs).
+ * {@link ReleasedFiles} for reuse. A segment is normally released when it is <em>sealed</em> (nothing more is appended
+ * to it), <em>dead</em> (no durable state refers to its messages), and below the durable start of the <em>Raft
+ * range</em> (the entries that Raft still needs).
+ *
+ * <p>There are two exceptions. A segment that was installed from a snapshot need not be sealed. An empty segment that
+ * this store wrote need only be sealed and be the oldest of the segments that this store wrote.
  *
  * <p><em>Confined to:</em> the maintenance thread for {@link #releaseSome}. Any thread may call the other methods.
  */
@@ -69,8 +72,11 @@ final class SegmentRelease {
     }
 
     /**
-     * Marks as dead the sealed segments up to the index that the snapshot does not link. A linked segment below the
-     * Raft range is limited to the entries that the snapshot lists for it.
+     * Applies a snapshot's list of segments to the sealed segments whose last entry is at or below {@code index}. A
+     * segment that is not in the list is marked as dead. A listed segment that lies below the Raft range no longer
+     * serves the entries after the last index that the list gives for it.
+     *
+     * @param linked the segments that the snapshot refers to, and has hard links to
      */
     synchronized void keepOnly(List<LinkedSegment> linked, long index) {
         Map<Long, Long> lastByGeneration = new HashMap<>();
@@ -91,8 +97,8 @@ final class SegmentRelease {
 
     /**
      * Returns the next batch of segments that can be released. An empty segment may still record a truncation of an
-     * earlier segment. So it is released only when no earlier one exists, and not in the same batch, which a crash
-     * could undo in part.
+     * earlier segment. So it is released only when this store has no earlier segment of its own, not even in the same
+     * batch: a crash could restore the earlier file alone, and with it the truncated entries.
      */
     private List<Segment> unused(long firstNeeded) {
         List<Segment> unused = new ArrayList<>();

@@ -61,7 +61,7 @@ final class SegmentScanner {
         int lastCrc = 0;
         boolean sealed = false;
         while (!sealed) {
-            RecordHeader record = wholeRecord(at);
+            RecordHeader record = intactRecord(at);
             if (record == null || record.previousCrc() != lastCrc) {
                 return ended(content, at, lastCrc);
             }
@@ -75,7 +75,7 @@ final class SegmentScanner {
         return new Result(content, at, forcedOffset, lastCrc, true, 0, -1, entries);
     }
 
-    private @Nullable RecordHeader wholeRecord(int at) throws IOException {
+    private @Nullable RecordHeader intactRecord(int at) throws IOException {
         RecordHeader record = headerAt(at);
         if (record == null || record.bodyLength() > header.sizeBytes() - at - RecordCodec.HEADER_BYTES) {
             return null;

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Checks the CRC of every record in one log's directory while the node is stopped, and reports the damage. Unlike the
- * recovery at a start, it scans every segment file, and continues with the next file after damage.
+ * recovery at startup, it scans every segment file, and continues with the next file after damage.
  */
 public final class SegmentVerifier {
     private final FileLayer files;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The directories themselves record what is linked, so a restart has nothing to rebuild. A link is named by the
  * segment's <em>generation</em>, a random number that is never used twice. A crash can undo the deletion of a link to a
  * file that has been reused since. That is harmless: such a link belongs to a backup, or to a snapshot older than the
- * newest one, whose name was durable before the file was given up. A start deletes both kinds without reading them.
+ * newest one, whose name was durable before the file was given up. Startup deletes both kinds without reading them.
  */
 final class SnapshotSegments {
     static final String DIRECTORY = "segments";

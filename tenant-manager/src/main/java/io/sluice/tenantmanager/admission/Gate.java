@@ -97,8 +97,8 @@ final class Gate implements TenantGate {
         return new Usage(
                 quotas.connections(),
                 quotas.storageBytes(),
-                quotas.unackedMessages(),
-                quotas.reservedUnacked(),
+                quotas.unackedByShards(),
+                quotas.unackedByGateways(),
                 left(b.publishMessages()),
                 left(b.publishBytes()),
                 left(b.deliverMessages()),
@@ -372,7 +372,7 @@ final class Gate implements TenantGate {
     @Override
     public long pullRoom() {
         long max = buckets.limits().unackedMessages();
-        return max < 0 ? Long.MAX_VALUE : Math.max(1, max - quotas.unackedMessages());
+        return max < 0 ? Long.MAX_VALUE : Math.max(1, max - quotas.unackedByShards());
     }
 
     /** Returns the refusal for a deleted or suspended tenant, or null. */

@@ -25,7 +25,7 @@ public final class HeapExchange implements AutoCloseable {
     private static final String ADDRESS = "limits.heap@";
     private static final long EVERY_MS = 250;
     /** A received report expires after this many intervals of {@link #EVERY_MS}, unless its node sends another. */
-    private static final int LASTING_ROUNDS = 8;
+    private static final int REPORT_EXPIRY_ROUNDS = 8;
 
     private final Vertx vertx;
     private final String self;
@@ -56,7 +56,7 @@ public final class HeapExchange implements AutoCloseable {
 
     private synchronized void report() {
         round++;
-        if (reports.values().removeIf(each -> round - each.round > LASTING_ROUNDS)) {
+        if (reports.values().removeIf(each -> round - each.round > REPORT_EXPIRY_ROUNDS)) {
             updateAccount();
         }
         JsonObject full = fullHere();

@@ -17,8 +17,9 @@ import java.util.function.LongSupplier;
  * added as last reported, about once a second. So a quota can be exceeded by what happens between two reports.
  *
  * <p>Unacked messages have two counts. Gateways count the messages that they have sent to consumers and that are not
- * settled; these are called <em>reserved</em>. Shards report the messages that they have checked out. Safe for any
- * thread.
+ * settled ({@link #unackedByGateways}); these are called <em>reserved</em>. Shards report the messages that they have
+ * checked out ({@link #unackedByShards}). {@link #estimateConsumerUnacked} and {@link #checkedOut} are estimates that
+ * combine the two. Safe for any thread.
  */
 final class Quotas {
     /** The shards' last reports are assumed to include every message that was sent at least this long ago. */
@@ -74,7 +75,8 @@ final class Quotas {
         return connections.get() + reported.connectionsElsewhere();
     }
 
-    long reservedUnacked() {
+    /** Returns the unacked messages as the gateways of all nodes count them. */
+    long unackedByGateways() {
         return reservedHere() + reported.reservedElsewhere();
     }
 
@@ -86,7 +88,8 @@ final class Quotas {
         return reported.storageBytes();
     }
 
-    long unackedMessages() {
+    /** Returns the unacked messages as the shards last reported them. */
+    long unackedByShards() {
         return reported.unackedMessages();
     }
 
@@ -143,7 +146,7 @@ final class Quotas {
                 ? refuse(
                         "unackedMessages",
                         max,
-                        reservedUnacked(),
+                        unackedByGateways(),
                         "a prefetch of " + count + " does not fit: ask for less, or raise the limit")
                 : Verdict.ADMITTED;
     }
@@ -153,8 +156,10 @@ final class Quotas {
      * Returns their number.
      */
     synchronized int takeUnacked(int count, int minCount, long max) {
-        long used = reservedUnacked();
-        int granted = used + count <= max ? count : (int) Math.max(minCount, Math.min(count, max - inFlight()));
+        long used = unackedByGateways();
+        int granted = used + count <= max
+                ? count
+                : (int) Math.max(minCount, Math.min(count, max - estimateConsumerUnacked()));
         if (granted > 0) {
             sent.addAndGet(granted);
             rules.observe(LimitName.UNACKED_MESSAGES, used + granted);
@@ -164,7 +169,7 @@ final class Quotas {
 
     /** Returns the tenant's checked-out messages, including those of pull receives and those that wait in gateways. */
     long checkedOut() {
-        return Math.max(inFlight(), reported.unackedMessages());
+        return Math.max(estimateConsumerUnacked(), reported.unackedMessages());
     }
 
     /**
@@ -172,12 +177,12 @@ final class Quotas {
      * after an ack timeout, and gateways are not notified. So the gateways' count is capped at the shards' last report
      * plus the recently sent messages.
      */
-    private synchronized long inFlight() {
+    private synchronized long estimateConsumerUnacked() {
         long atNs = nowNs.getAsLong();
         if (atNs - mark.atNs >= REPORT_AGE_NS) {
             mark = new SentMark(atNs, sent.get(), mark.count);
         }
-        return Math.min(reservedUnacked(), reported.unackedMessages() + sent.get() - mark.earlierCount);
+        return Math.min(unackedByGateways(), reported.unackedMessages() + sent.get() - mark.earlierCount);
     }
 
     void releaseUnacked(int count) {

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * the <em>data shard</em> that stores its messages has confirmed its creation. No method blocks. Safe for any thread.
  */
 public interface Directory {
-    /** The error text that clients get while {@link #isOutdated} is true. */
-    String OUTDATED = "this node has missed changes of tenants and keys, and serves no clients: try another node";
+    /** The error text that clients get while {@link #isMissingChanges} is true. */
+    String MISSING_CHANGES =
+            "this node has missed changes of tenants and keys, and serves no clients: try another node";
 
     /**
      * Checks a credential. For an API key or a signature, the duration does not reveal whether the tenant or the key
@@ -81,7 +82,7 @@ public interface Directory {
      * Returns whether another node applied a change of the control shard ten seconds ago that this node still lacks.
      * That change may have revoked any login, so the caller must close all client sessions.
      */
-    default boolean isOutdated() {
+    default boolean isMissingChanges() {
         return false;
     }
 

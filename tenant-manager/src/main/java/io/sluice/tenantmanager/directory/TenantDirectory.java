@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * It has an immutable {@link TenantEntry} for each tenant. After an entry of the control log has changed a tenant,
  * {@link #update} rebuilds that tenant's entry, and notifies the listeners of the differences.
  *
- * <p>It refuses all logins in two cases. It is <em>stale</em> when the control shard's leader has been unreachable for
- * some seconds. It is <em>outdated</em> when it has lacked, for some seconds, a change that another node has applied;
- * existing sessions must then end too.
+ * <p>It refuses all logins in two cases. One is that the control shard's leader has been unreachable for some seconds
+ * ({@link #isLeaderUnreachable}). The other is that this node still lacks a change that another node applied some
+ * seconds ago ({@link #isMissingChanges}); existing sessions must then end too.
  *
  * <p><i>Confined to:</i> {@link #update}, {@link #reload} and {@link #complete} run on the control shard's apply
  * thread. All other methods are safe for any thread.
@@ -68,8 +68,8 @@ public final class TenantDirectory implements Directory {
     private final AtomicLong changeCount = new AtomicLong();
     private volatile BiConsumer<String, ErrorCode> refusedLogins = (tenant, code) -> {};
     private volatile boolean caughtUp;
-    private volatile boolean stale;
-    private volatile boolean outdated;
+    private volatile boolean leaderUnreachable;
+    private volatile boolean missingChanges;
 
     /** The index of the last control entry whose changes have all reached this directory. */
     private volatile long completeIndex;
@@ -235,21 +235,21 @@ public final class TenantDirectory implements Directory {
     /**
      * Sets whether the control shard's leader has been unreachable for so long that this directory may be out of date.
      */
-    public void stale(boolean value) {
-        stale = value;
+    public void setLeaderUnreachable(boolean value) {
+        leaderUnreachable = value;
     }
 
-    public boolean isStale() {
-        return stale;
+    public boolean isLeaderUnreachable() {
+        return leaderUnreachable;
     }
 
-    public void outdated(boolean value) {
-        outdated = value;
+    public void setMissingChanges(boolean value) {
+        missingChanges = value;
     }
 
     @Override
-    public boolean isOutdated() {
-        return outdated;
+    public boolean isMissingChanges() {
+        return missingChanges;
     }
 
     /** @param listener receives the names of the tenant and the API key each time that a revoked secret is refused */
@@ -257,7 +257,12 @@ public final class TenantDirectory implements Directory {
         revoked.onUse(listener);
     }
 
-    /** @param listener gets the tenant's name and the error of each refused login that names an existing tenant */
+    /**
+     * Sets the listener for refused logins that name an existing tenant. Refusals with a retryable error code, such as
+     * {@code UNAVAILABLE}, are not reported.
+     *
+     * @param listener receives the tenant's name and the error code
+     */
     public void onRefusedLogin(BiConsumer<String, ErrorCode> listener) {
         refusedLogins = listener;
     }
@@ -292,10 +297,10 @@ public final class TenantDirectory implements Directory {
     }
 
     private AuthResult decide(Credential credential) {
-        if (outdated) {
-            return new AuthResult.Refused(ErrorCode.UNAVAILABLE, OUTDATED);
+        if (missingChanges) {
+            return new AuthResult.Refused(ErrorCode.UNAVAILABLE, MISSING_CHANGES);
         }
-        if (stale) {
+        if (leaderUnreachable) {
             return new AuthResult.Refused(
                     ErrorCode.UNAVAILABLE,
                     "this node cannot reach the rest of the cluster, and accepts no new clients: try another node");
@@ -505,7 +510,8 @@ public final class TenantDirectory implements Directory {
         state.tenants().keySet().stream()
                 .filter(name -> !byName.containsKey(name))
                 .forEach(names::add);
-        // Removals come first: an undeleted tenant may have its id under another name.
+        // Removals come first: a tenant that was undeleted under a new name keeps its id, and removing its old name
+        // later would remove that id too.
         names.forEach(this::dropIfReplaced);
         names.forEach(this::update);
     }

@@ -258,7 +258,7 @@ final class LeasedBucket implements TokenBucket {
         if (waitNs > 0) {
             demand.markThrottled();
             reportDemand();
-            if (cutOff || !share.isWhole()) {
+            if (cutOff || !share.hasFullRate()) {
                 waitedForGridNs = nowNs;
             }
         }

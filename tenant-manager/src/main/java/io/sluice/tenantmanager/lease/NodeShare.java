@@ -22,7 +22,7 @@ final class NodeShare {
         return part * rate.burst();
     }
 
-    boolean isWhole() {
+    boolean hasFullRate() {
         return part == 1;
     }
 

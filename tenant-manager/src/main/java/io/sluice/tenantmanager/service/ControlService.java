@@ -188,7 +188,7 @@ public final class ControlService implements AutoCloseable {
 
     /**
      * Returns a lower limit for the age of this node's copy of the tenants and API keys, while {@link LeaderWatch}
-     * marks it as stale or outdated. Otherwise returns 0.
+     * finds the leader unreachable or changes missing. Otherwise returns 0.
      */
     public long staleMs() {
         return leaderWatch.staleMs();

@@ -13,16 +13,16 @@ import org.slf4j.LoggerFactory;
  * revoked API key. It marks that copy, the {@link TenantDirectory}, in two ways. Safe for any thread.
  *
  * <ul>
- *   <li>The directory is <em>stale</em> after five seconds without a leader of the control shard. The node then accepts
- *       no new clients.
- *   <li>It is <em>outdated</em> while the node lacks an entry of the control log that another node applied at least ten
- *       seconds ago ({@link ControlLag}). The node then serves no clients at all.
+ *   <li>The leader counts as <em>unreachable</em> after five seconds without contact with a leader of the control
+ *       shard. The node then accepts no new clients.
+ *   <li>The directory is <em>missing changes</em> while the node lacks an entry of the control log that another node
+ *       applied at least ten seconds ago ({@link ControlLag}). The node then serves no clients at all.
  * </ul>
  */
 final class LeaderWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
     private static final long EVERY_MS = 500;
-    private static final long STALE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long UNREACHABLE_AFTER_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Vertx vertx;
     private final TenantDirectory directory;
@@ -45,18 +45,18 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     private void checkLag(long ownIndex, long heardIndex) {
-        boolean outdated = lag.isOverdue(ownIndex, heardIndex, System.nanoTime());
-        if (outdated && !directory.isOutdated()) {
+        boolean missingChanges = lag.isOverdue(ownIndex, heardIndex, System.nanoTime());
+        if (missingChanges && !directory.isMissingChanges()) {
             LOG.warn(
                     "the control log is applied up to {} here and up to {} elsewhere,"
                             + " and API keys may have been revoked:"
                             + " this node serves no clients until it has caught up",
                     ownIndex,
                     heardIndex);
-        } else if (!outdated && directory.isOutdated()) {
+        } else if (!missingChanges && directory.isMissingChanges()) {
             LOG.info("this node has caught up with the control log");
         }
-        directory.outdated(outdated);
+        directory.setMissingChanges(missingChanges);
     }
 
     private void checkLeader(boolean heard) {
@@ -64,21 +64,26 @@ final class LeaderWatch implements AutoCloseable {
         if (heard) {
             lastHeardNs = nowNs;
         }
-        boolean stale = nowNs - lastHeardNs > STALE_NS;
-        if (stale != directory.isStale()) {
+        boolean leaderUnreachable = nowNs - lastHeardNs > UNREACHABLE_AFTER_NS;
+        if (leaderUnreachable != directory.isLeaderUnreachable()) {
             LOG.warn(
-                    stale
+                    leaderUnreachable
                             ? "the control shard has had no known leader for 5 s: this node accepts no new clients"
                                     + " until there is one"
                             : "the control shard has a leader again: this node accepts new clients");
-            directory.stale(stale);
+            directory.setLeaderUnreachable(leaderUnreachable);
         }
     }
 
-    /** Returns the minimum age of the directory while it is stale or outdated, and otherwise 0. */
+    /**
+     * Returns the minimum age of the directory while the leader is unreachable or changes are missing, and otherwise 0.
+     */
     long staleMs() {
-        long silentMs = directory.isStale() ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastHeardNs) : 0;
-        return directory.isOutdated() ? Math.max(silentMs, TimeUnit.SECONDS.toMillis(ControlLag.MAX_S)) : silentMs;
+        long silentMs =
+                directory.isLeaderUnreachable() ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastHeardNs) : 0;
+        return directory.isMissingChanges()
+                ? Math.max(silentMs, TimeUnit.SECONDS.toMillis(ControlLag.MAX_S))
+                : silentMs;
     }
 
     @Override

@@ -69,7 +69,7 @@ final class ManifestCheck {
     }
 
     private static boolean isWithinBounds(TenantKeys.Totals keys, boolean many) {
-        return keys.lasting() <= (many ? Bounds.KEYS_PER_TENANT : Bounds.FEW_KEYS_PER_TENANT)
+        return keys.permanent() <= (many ? Bounds.KEYS_PER_TENANT : Bounds.FEW_KEYS_PER_TENANT)
                 && keys.devices() <= (many ? Bounds.DEVICE_KEYS_PER_TENANT : 0)
                 && keys.expiring() <= Bounds.EXPIRING_KEYS_PER_TENANT
                 && keys.signing() <= Bounds.SIGNING_KEYS_PER_TENANT;

@@ -1,7 +1,7 @@
 package io.sluice.simulation;
 
 import io.sluice.gateway.spi.StreamReader;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.gateway.spi.StreamReader.Status;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
@@ -121,7 +121,8 @@ final class OffsetReadWorkload implements Workload {
             Written stream = cluster.world.pick(streams);
             int confirmedCount = stream.confirmed.size();
             client.read(
-                    reader -> reader.find(List.of(new StreamReader.Search(stream.address(), StreamReader.NO_TIME))),
+                    reader -> reader.searchOffsets(
+                            List.of(new StreamReader.Search(stream.address(), StreamReader.NO_TIME))),
                     found -> {
                         if (isServed(found.get(0))) {
                             endCount++;
@@ -131,7 +132,7 @@ final class OffsetReadWorkload implements Workload {
                     });
         }
 
-        private boolean isServed(Place place) {
+        private boolean isServed(OffsetInfo place) {
             check(place.status() == Status.OK || place.status() == Status.UNAVAILABLE, "a reader is told " + place);
             return place.status() == Status.OK;
         }

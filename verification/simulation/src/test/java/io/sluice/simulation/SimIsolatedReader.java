@@ -1,7 +1,7 @@
 package io.sluice.simulation;
 
 import io.sluice.gateway.spi.StreamReader;
-import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
 import io.sluice.gateway.spi.StreamReader.Status;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
@@ -87,7 +87,7 @@ final class SimIsolatedReader implements SimClient.Use {
     }
 
     /** Steps over the gap that an abort has left. */
-    private void follow(int partition, Place place) {
+    private void follow(int partition, OffsetInfo place) {
         if (place.status() == Status.OK) {
             nextOffsets[partition] = Math.max(nextOffsets[partition], place.offset());
             endOffsets[partition] = place.endOffset();

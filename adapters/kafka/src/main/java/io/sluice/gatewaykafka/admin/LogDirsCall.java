@@ -72,7 +72,7 @@ final class LogDirsCall {
         String refusal = searches.size() > FREE_PARTITIONS ? client.heap().refusal(bytes) : null;
         return refusal != null
                 ? Future.failedFuture(new Refusal(ErrorCode.QUOTA_EXCEEDED, refusal, 0))
-                : client.gateway().core.streams().find(searches).map(places -> out -> write(out, places));
+                : client.gateway().core.streams().searchOffsets(searches).map(places -> out -> write(out, places));
     }
 
     /** As in Kafka, a partition that the broker lacks is left out. */
@@ -100,7 +100,7 @@ final class LogDirsCall {
     }
 
     /** Writes the sizes. A partition whose shard did not respond is omitted, since the response has no error for it. */
-    private void write(ResponseWriter out, List<StreamReader.Place> places) {
+    private void write(ResponseWriter out, List<StreamReader.OffsetInfo> places) {
         Map<String, Map<Integer, Long>> sizes = new LinkedHashMap<>();
         for (int i = 0; i < places.size(); i++) {
             if (places.get(i).status() == StreamReader.Status.OK) {

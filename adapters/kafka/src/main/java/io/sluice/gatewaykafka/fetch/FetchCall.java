@@ -152,7 +152,7 @@ public final class FetchCall {
     }
 
     private void place(
-            FetchedPartition partition, StreamReader.From from, StreamReader.Place place, FetchedRecords records) {
+            FetchedPartition partition, StreamReader.From from, StreamReader.OffsetInfo place, FetchedRecords records) {
         partition.error = ReadErrors.of(place.status());
         if (partition.error == KafkaError.NONE) {
             partition.startOffset = place.firstOffset() - 1;

@@ -57,7 +57,7 @@ public final class ListOffsetsCall {
                     : new StreamReader.Search(address, wantedMs < 0 ? StreamReader.NO_TIME : wantedMs, uncommitted);
         }
 
-        void found(StreamReader.Place place, boolean uncommitted) {
+        void found(StreamReader.OffsetInfo place, boolean uncommitted) {
             error = ReadErrors.of(place.status());
             if (error == KafkaError.NONE && wantedMs < 0 && wantedMs != GREATEST) {
                 offset = (wantedMs == LATEST ? place.end(uncommitted) : place.firstOffset()) - 1;
@@ -91,7 +91,7 @@ public final class ListOffsetsCall {
         topics.forEach((name, partitions) -> partitions
                 .values()
                 .forEach(partition -> resolve(lookup.find(name, partition.index, TopicAccess.DESCRIBE), partition)));
-        return client.gateway().core.streams().find(searches).map(this::answer);
+        return client.gateway().core.streams().searchOffsets(searches).map(this::answer);
     }
 
     private Map<Integer, Listed> readTopic(RequestFields in) {
@@ -119,7 +119,7 @@ public final class ListOffsetsCall {
         }
     }
 
-    private KafkaResponse answer(List<StreamReader.Place> places) {
+    private KafkaResponse answer(List<StreamReader.OffsetInfo> places) {
         for (int i = 0; i < places.size(); i++) {
             searched.get(i).found(places.get(i), uncommitted);
         }

@@ -107,7 +107,7 @@ class HeldMembersTest {
     void aMemberWhoseSocketIsNotReadIsKept() {
         GroupClient.settle(other);
         rigs.get(0).handle(KafkaApi.METADATA, request -> {
-            request.client().peer().inflow().rest(2 * GroupClient.SESSION_MS);
+            request.client().peer().inflow().stopReadingFor(2 * GroupClient.SESSION_MS);
             return Future.succeededFuture(out -> {});
         });
         other.link.ask(new MetadataRequestData(), MetadataResponseData.class);

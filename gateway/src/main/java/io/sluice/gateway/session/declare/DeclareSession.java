@@ -147,7 +147,7 @@ public final class DeclareSession {
                 : PartitionedQueue.of(
                         scope, new QueueRef(group.name(), name, group.shard(), group.groupId(), view.queueId(), whole));
         if (partitioned == null) {
-            ShardCall.start(scope.shards, route, command, ShardCall.HALF_A_MINUTE, response);
+            ShardCall.start(scope.shards, route, command, ShardCall.DEFAULT_MAX_REPEATS, response);
         } else {
             new MergedDeclare(scope, response).send(partitioned, command);
         }

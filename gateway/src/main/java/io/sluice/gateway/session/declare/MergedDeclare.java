@@ -93,7 +93,7 @@ final class MergedDeclare {
      */
     private void call(Route route, DeclareCommand command, List<Route> following) {
         route.silence.asked(scope.loop.timers().nowNs());
-        ShardCall.start(scope.shards, route, command, ShardCall.HALF_A_MINUTE, event -> {
+        ShardCall.start(scope.shards, route, command, ShardCall.DEFAULT_MAX_REPEATS, event -> {
             route.silence.answered(scope.loop.timers().nowNs());
             add(event);
             if (done) {

@@ -78,7 +78,7 @@ public final class RoutingSession {
                 scope.shards,
                 route,
                 ChangeRoutingCommand.of(change, onlyRepeats),
-                ShardCall.HALF_A_MINUTE,
+                ShardCall.DEFAULT_MAX_REPEATS,
                 event -> response.complete(
                         event instanceof ShardEvent.Failed failed
                                 ? RoutingGuard.Answer.refused(failed.code(), failed.explanation())

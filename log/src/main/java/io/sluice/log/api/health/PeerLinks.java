@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * others over two ports: the Raft port and the event-bus port. This class stores the latest report from each node and
  * port, and drops it after 3 s.
  *
- * <p>The link to a peer is <em>whole</em> if reports pass in both directions over both ports. It is <em>cut</em> if it
- * is not whole although the peer runs, which means that some node receives the peer's reports. So the link to a dead or
- * starting peer is not cut. Confined to one thread.
+ * <p>The link to a peer is <em>intact</em> if reports pass in both directions over both ports. It is <em>cut</em> if it
+ * is not intact although the peer runs, which means that some node receives the peer's reports. So the link to a dead
+ * or starting peer is not cut. Confined to one thread.
  */
 final class PeerLinks {
     private static final long SILENT_MS = 3_000;
@@ -54,11 +54,11 @@ final class PeerLinks {
         cuts.keySet().retainAll(running);
         for (String node : running) {
             cuts.computeIfAbsent(node, first -> new DebouncedCondition(HealthProblem.LINK_CUT))
-                    .update(!isWhole(node), stepMs);
+                    .update(!isIntact(node), stepMs);
         }
     }
 
-    private boolean isWhole(String node) {
+    private boolean isIntact(String node) {
         Vitals peer = peers.get(node);
         return peer != null && isHeardFully(node) && peer.heardFully().contains(self);
     }

@@ -60,8 +60,8 @@ public record LimitSettings(
                 .toList();
     }
 
-    private static LimitRule effective(LimitRule lasting, LimitRule temporary) {
-        return lasting.isOfOperator() && !temporary.isOfOperator() ? lasting : temporary;
+    private static LimitRule effective(LimitRule permanent, LimitRule temporary) {
+        return permanent.isOfOperator() && !temporary.isOfOperator() ? permanent : temporary;
     }
 
     /** Returns these settings, overridden by those that {@code over} sets. */

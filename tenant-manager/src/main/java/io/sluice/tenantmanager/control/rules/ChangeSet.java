@@ -152,7 +152,7 @@ public final class ChangeSet {
      * like that of a merge source, and otherwise null.
      */
     @Nullable
-    String ordinaryMark(String name) {
+    String ordinaryMergesInto(String name) {
         return QueueSurvey.isMergeName(name) && state.has(FormatFeature.QUEUE_ROLES) ? "" : null;
     }
 

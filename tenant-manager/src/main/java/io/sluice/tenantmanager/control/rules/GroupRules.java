@@ -191,7 +191,7 @@ public final class GroupRules {
                 queues.put(
                         spec.name(),
                         new QueueRecord(id, spec.name(), options, labels, pending.index(), /* ready= */ false)
-                                .withMergesInto(pending.ordinaryMark(spec.name())));
+                                .withMergesInto(pending.ordinaryMergesInto(spec.name())));
                 pending.changes.add(Change.create("queue " + address));
                 changed.put(spec.name(), i);
                 continue;

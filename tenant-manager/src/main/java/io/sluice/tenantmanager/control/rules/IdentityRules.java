@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IdentityRules {
     private static final int MAX_OPERATORS = 256;
-    private static final int MAX_REVOKED = 1_000;
+    /** The limit for one tenant's list of revoked logins. A command that would exceed it is refused. */
+    private static final int MAX_REVOKED_LOGINS = 1_000;
 
     private IdentityRules() {}
 
@@ -136,9 +137,10 @@ public final class IdentityRules {
         if (pending.state().tenant(tenant) == null) {
             return TenantRules.noTenant(tenant);
         }
-        if (trust.revoked().size() > MAX_REVOKED) {
+        if (trust.revoked().size() > MAX_REVOKED_LOGINS) {
             return Refused.quota(
-                    "revoked", "at most " + MAX_REVOKED + " revocations are kept: remove those that have expired");
+                    "revoked",
+                    "at most " + MAX_REVOKED_LOGINS + " revocations are kept: remove those that have expired");
         }
         differences(pending, lines(pending.identities.trustOf(tenant)), lines(trust));
         pending.identities = pending.identities.withTrust(tenant, trust, seed);
@@ -184,12 +186,13 @@ public final class IdentityRules {
         Set<String> lines = new LinkedHashSet<>();
         TokenIssuer jwt = trust.jwt();
         if (jwt != null) {
-            String keys =
-                    jwt.jwks() != null ? mark(jwt.jwks()) : Objects.requireNonNullElse(jwt.jwksUrl(), "by discovery");
+            String keys = jwt.jwks() != null
+                    ? fingerprint(jwt.jwks())
+                    : Objects.requireNonNullElse(jwt.jwksUrl(), "by discovery");
             lines.add("issuer " + jwt.issuer() + " for " + jwt.audience() + " with keys " + keys);
         }
         if (trust.ca() != null) {
-            lines.add("authorities " + mark(trust.ca()));
+            lines.add("authorities " + fingerprint(trust.ca()));
         }
         int place = 1;
         for (ClientTrust.Rule rule : trust.rules()) {
@@ -201,7 +204,7 @@ public final class IdentityRules {
     }
 
     /** Returns a short hash that stands for a long text. */
-    private static String mark(String text) {
+    private static String fingerprint(String text) {
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
     }
 }

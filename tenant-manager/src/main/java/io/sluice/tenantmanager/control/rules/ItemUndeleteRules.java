@@ -142,6 +142,6 @@ final class ItemUndeleteRules {
                 pending.index(),
                 /* ready= */ false,
                 name.equals(queue.name()) ? queue.importedId() : null,
-                name.equals(queue.name()) ? queue.mergesInto() : pending.ordinaryMark(name));
+                name.equals(queue.name()) ? queue.mergesInto() : pending.ordinaryMergesInto(name));
     }
 }

@@ -72,8 +72,8 @@ public final class KeyRules {
         if (totals.expiring() > Bounds.EXPIRING_KEYS_PER_TENANT) {
             return tooMany(tenant, totals.expiring() + " keys that expire", Bounds.EXPIRING_KEYS_PER_TENANT);
         }
-        if (totals.lasting() > max) {
-            return tooMany(tenant, totals.lasting() + " keys", max);
+        if (totals.permanent() > max) {
+            return tooMany(tenant, totals.permanent() + " keys", max);
         }
         if (totals.devices() > Bounds.DEVICE_KEYS_PER_TENANT) {
             return tooMany(tenant, totals.devices() + " device keys", Bounds.DEVICE_KEYS_PER_TENANT);

@@ -32,14 +32,14 @@ public final class TenantKeys extends AbstractMap<String, Key> {
 
     private final Totals totals;
 
-    /** @param lasting the number of keys that neither expire nor are device keys */
-    public record Totals(int lasting, int expiring, int devices, int signing, long heapBytes) {
-        private static final Totals NONE =
-                new Totals(/* lasting= */ 0, /* expiring= */ 0, /* devices= */ 0, /* signing= */ 0, /* heapBytes= */ 0);
+    /** @param permanent the number of keys that neither expire nor are device keys */
+    public record Totals(int permanent, int expiring, int devices, int signing, long heapBytes) {
+        private static final Totals NONE = new Totals(
+                /* permanent= */ 0, /* expiring= */ 0, /* devices= */ 0, /* signing= */ 0, /* heapBytes= */ 0);
 
         private Totals plus(Key key, int times) {
             return new Totals(
-                    lasting + (key.expiry() == null && !key.isOfDevice() ? times : 0),
+                    permanent + (key.expiry() == null && !key.isOfDevice() ? times : 0),
                     expiring + (key.expiry() == null ? 0 : times),
                     devices + (key.isOfDevice() ? times : 0),
                     signing + (key.signing() == null ? 0 : times),

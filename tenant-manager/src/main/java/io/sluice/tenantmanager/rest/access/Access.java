@@ -113,8 +113,8 @@ public final class Access implements Handler<RoutingContext> {
         } else if (!bearer) {
             return unauthenticated("send Authorization: Bearer TOKEN with the admin token (SLUICE_ADMIN_TOKEN, or"
                     + " DATA/admin.token), or as a tenant its name and API key as user and password");
-        } else if (directory.isOutdated()) {
-            return Found.of(Problem.unavailable(Directory.OUTDATED + ", or use the admin token"));
+        } else if (directory.isMissingChanges()) {
+            return Found.of(Problem.unavailable(Directory.MISSING_CHANGES + ", or use the admin token"));
         }
         try {
             Caller caller = new Credential.Key("", given).isToken()

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the warning for a request that gives a stream a {@code maxAgeMs} while the default {@code maxMessages} still
- * applies. The caller probably expects messages to stay for that time, but the limit on their number may drop them
+ * Creates the warning for a request that gives a stream a {@code maxAgeMs} while its {@code maxMessages} equals the
+ * default. The caller probably expects messages to stay for that time, but the limit on their number may drop them
  * earlier.
  */
 final class RetentionWarning {
@@ -47,8 +47,9 @@ final class RetentionWarning {
     }
 
     /**
-     * Returns whether the request sets an age limit and the default {@code maxMessages} remains. A change of queue type
-     * counts, since it turns {@code ttlMs} into {@code maxAgeMs}.
+     * Returns whether the request sets an age limit, and the queue's resulting {@code maxMessages} equals the default
+     * for streams, even if the request sets that value explicitly. A change of queue type counts as setting an age
+     * limit, since it turns {@code ttlMs} into {@code maxAgeMs}.
      */
     private static boolean keepsDefault(@Nullable GroupRecord group, QueueSpec asked) {
         QueueRecord queue = group == null ? null : group.queues().get(asked.name());

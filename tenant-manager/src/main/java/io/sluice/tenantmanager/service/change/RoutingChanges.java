@@ -141,7 +141,7 @@ public final class RoutingChanges {
     /**
      * Returns whether a client's change gets an audit record. It does unless it concerns a temporary exchange or queue.
      * Until the cluster enables {@link FormatFeature#GUARDED_CHANGES}, no change gets one, because the shards cannot
-     * distinguish a change from the declarations that clients repeat at each start.
+     * distinguish a change from the declarations that clients repeat at each startup.
      */
     private boolean isAudited(String tenantName, String group, RoutingChange change) {
         TenantRecord tenant = state.tenant(tenantName);

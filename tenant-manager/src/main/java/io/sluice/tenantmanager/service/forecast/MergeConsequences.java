@@ -74,11 +74,11 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
                 : surveys.one(group, source.queue().id());
         Future<QueueSurvey> target = surveys.one(group, targetId);
         Future<Long> ownTtl = surveys.withOwnTtl(source);
-        Future<Optional<LocalsPage.TemporaryQueueRow>> local = defined == null
+        Future<Optional<LocalsPage.TemporaryQueueRow>> temporary = defined == null
                 ? TemporaryQueueLookup.find(surveys.state(), surveys.shards(), group, successor)
                 : Future.succeededFuture(Optional.empty());
-        return Future.all(sourceSurvey, target, ownTtl, local)
-                .map(all -> new ShardFacts(sourceSurvey.result(), target.result(), ownTtl.result(), local.result()))
+        return Future.all(sourceSurvey, target, ownTtl, temporary)
+                .map(all -> new ShardFacts(sourceSurvey.result(), target.result(), ownTtl.result(), temporary.result()))
                 .compose(facts -> HomePolicies.read(
                         surveys.shards(), sources.get(0).group(), policies -> list(source, facts, policies)));
     }
@@ -120,8 +120,8 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
                         facts.ownTtlCount)
                 .ifPresent(found::add);
         facts.localTarget
-                .filter(local -> source.messages > 0)
-                .flatMap(local -> automaticDeletion(local, policies.choose(named, named.options())))
+                .filter(temporary -> source.messages > 0)
+                .flatMap(temporary -> automaticDeletion(temporary, policies.choose(named, named.options())))
                 .map(when -> Consequence.loss(
                         subject + "is deleted " + when + ", with up to " + plural(source.messages, "merged message")
                                 + "; define the queue first, or use --as",
@@ -131,11 +131,12 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
     }
 
     /** Describes when a temporary queue is deleted automatically, if ever. */
-    private static Optional<String> automaticDeletion(LocalsPage.TemporaryQueueRow local, @Nullable PolicySpec policy) {
-        if (local.autoDelete()) {
+    private static Optional<String> automaticDeletion(
+            LocalsPage.TemporaryQueueRow temporary, @Nullable PolicySpec policy) {
+        if (temporary.autoDelete()) {
             return Optional.of("when its last consumer leaves");
         }
-        return Stream.of(local.idleMs(), policy == null ? 0L : policy.idleMs())
+        return Stream.of(temporary.idleMs(), policy == null ? 0L : policy.idleMs())
                 .filter(idleMs -> idleMs > 0)
                 .min(Long::compare)
                 .map(idleMs -> "after " + idleMs + " ms without use");

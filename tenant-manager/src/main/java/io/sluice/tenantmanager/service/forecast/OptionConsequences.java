@@ -174,17 +174,17 @@ record OptionConsequences(Surveys surveys) {
                         ? Future.succeededFuture(List.of())
                         : surveys.inbound(group)
                                 .map(arrivals -> found.queues().stream()
-                                        .flatMap(local -> Stream.concat(
+                                        .flatMap(temporary -> Stream.concat(
                                                 replaced(
                                                         group,
-                                                        local,
-                                                        Objects.requireNonNull(added.get(local.name())),
+                                                        temporary,
+                                                        Objects.requireNonNull(added.get(temporary.name())),
                                                         undeletes)
                                                         .stream(),
                                                 orphaned(
                                                         group,
-                                                        local,
-                                                        arrivals.at(local.queueId())
+                                                        temporary,
+                                                        arrivals.at(temporary.queueId())
                                                                 .results())))
                                         .toList())
                                 .compose(known -> new RouteConsequences(surveys)
@@ -203,9 +203,9 @@ record OptionConsequences(Surveys surveys) {
             return Future.succeededFuture(known);
         }
         List<QueueSurvey.Proposed> renamed = locals.queues().stream()
-                .filter(local -> replacedIds.contains(local.queueId()))
-                .map(local -> QueueSurvey.Proposed.renamed(
-                        local.queueId(), local.ownOptions(), QueueSurvey.replacedName(local.name())))
+                .filter(temporary -> replacedIds.contains(temporary.queueId()))
+                .map(temporary -> QueueSurvey.Proposed.renamed(
+                        temporary.queueId(), temporary.ownOptions(), QueueSurvey.replacedName(temporary.name())))
                 .toList();
         return surveys.some(group, renamed)
                 .map(found -> Stream.concat(known.stream(), excess(group, found).stream())
@@ -215,9 +215,9 @@ record OptionConsequences(Surveys surveys) {
     /** Returns the ids of the temporary queues that are not taken over, and so lose their bindings. */
     private static List<Long> unbound(QueueSurvey locals, Map<String, QueueOptions> added, boolean undeletes) {
         return locals.queues().stream()
-                .filter(local -> undeletes
+                .filter(temporary -> undeletes
                         || !QueueSurvey.canTakeOver(
-                                local.ownOptions(), Objects.requireNonNull(added.get(local.name()))))
+                                temporary.ownOptions(), Objects.requireNonNull(added.get(temporary.name()))))
                 .map(QueueSurvey.Surveyed::queueId)
                 .toList();
     }
@@ -226,8 +226,8 @@ record OptionConsequences(Surveys surveys) {
      * Returns the loss of messages that transactions in other groups have published to the temporary queue, and that
      * still wait in those groups' outboxes. They refer to the queue by its id, and the defined queue gets another id.
      */
-    private static Stream<Consequence> orphaned(GroupRecord group, QueueSurvey.Surveyed local, long results) {
-        String what = address(group, local) + ": drops " + plural(results, "result")
+    private static Stream<Consequence> orphaned(GroupRecord group, QueueSurvey.Surveyed temporary, long results) {
+        String what = address(group, temporary) + ": drops " + plural(results, "result")
                 + " that wait in other groups for the temporary queue of that name; consume it first";
         return results == 0
                 ? Stream.empty()
@@ -235,33 +235,34 @@ record OptionConsequences(Surveys surveys) {
     }
 
     private List<Consequence> replaced(
-            GroupRecord group, QueueSurvey.Surveyed local, QueueOptions defined, boolean undeletes) {
-        String subject = address(group, local) + ": ";
+            GroupRecord group, QueueSurvey.Surveyed temporary, QueueOptions defined, boolean undeletes) {
+        String subject = address(group, temporary) + ": ";
         String description =
-                "the temporary queue of that name, with " + plural(local.messages(), "message") + " and its bindings";
-        QueueOptions own = local.ownOptions();
+                "the temporary queue of that name, with " + plural(temporary.messages(), "message")
+                        + " and its bindings";
+        QueueOptions own = temporary.ownOptions();
         if (undeletes
                 || !surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
                 || !QueueSurvey.canTakeOver(own, defined)) {
             boolean mayMerge = surveys.state().has(FormatFeature.QUEUE_MERGES)
-                    && SoftDeleteRules.refuseMerge(local.name(), defined, own) == null;
+                    && SoftDeleteRules.refuseMerge(temporary.name(), defined, own) == null;
             String remedy = undeletes
                     ? "--as keeps both" + (mayMerge ? ", and --merge combines them" : "")
                     : "a definition takes it over only with the same queue type, keySyntax and orderBy"
                             + (surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
                                     ? ""
                                     : ", and from format 4 on");
-            if (local.messages() > 0 && surveys.state().has(FormatFeature.GUARDED_CHANGES)) {
+            if (temporary.messages() > 0 && surveys.state().has(FormatFeature.GUARDED_CHANGES)) {
                 return List.of(Consequence.risk(subject + "renames the temporary queue of that name, with "
-                        + plural(local.messages(), "message") + ", to " + QueueSurvey.replacedName(local.name())
+                        + plural(temporary.messages(), "message") + ", to " + QueueSurvey.replacedName(temporary.name())
                         + ", where they stay for 7 days; its bindings and consumers end; " + remedy));
             }
-            return List.of(Consequence.loss(subject + "deletes " + description + "; " + remedy, local.messages())
+            return List.of(Consequence.loss(subject + "deletes " + description + "; " + remedy, temporary.messages())
                     .needingForce());
         }
-        List<Consequence> found = new ArrayList<>(excess(group, local));
+        List<Consequence> found = new ArrayList<>(excess(group, temporary));
         if (compactsMore(own, defined)) {
-            found.addAll(compacted(group, List.of(local)));
+            found.addAll(compacted(group, List.of(temporary)));
         }
         found.add(
                 0,
