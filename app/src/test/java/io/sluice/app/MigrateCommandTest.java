@@ -27,7 +27,7 @@ class MigrateCommandTest {
         Path today = oldFolder("today", "n1");
         KnownShards.write(today, 2);
 
-        assertThat(refusal(dir.resolve("none"))).contains("is no data folder");
+        assertThat(refusal(dir.resolve("none"))).contains("is not a data directory");
         assertThat(refusal(today)).contains("needs no migration: start it with `./sluice up");
     }
 

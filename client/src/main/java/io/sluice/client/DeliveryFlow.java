@@ -47,6 +47,7 @@ final class DeliveryFlow implements Inbox {
 
     /** True from {@link #pause} until the application requests messages again, or the flow stops. */
     private boolean pausedByApplication;
+
     private final List<Runnable> afterPause = new ArrayList<>();
     private int waitingCount;
     private long waitingBytes;

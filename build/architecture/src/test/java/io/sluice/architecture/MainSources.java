@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -74,6 +76,22 @@ final class MainSources {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the string literals of each file that have several words, by the file's path. */
+    Map<String, List<String>> texts() throws IOException {
+        Map<String, List<String>> texts = new TreeMap<>();
+        for (String file : files) {
+            texts.put(
+                    file,
+                    LITERAL_OR_COMMENT
+                            .matcher(Files.readString(root.resolve(file)))
+                            .results()
+                            .map(match -> match.group(1))
+                            .filter(literal -> literal != null && literal.contains(" "))
+                            .toList());
+        }
+        return texts;
     }
 
     private static String qualified(String file, String simpleName) {

@@ -11,10 +11,18 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The prose of the manual and of the README uses the common terms, and not the words that they replace. */
+/** The manual, the README and the product's own texts use the common terms, and not the words that they replace. */
 final class ManualWordingTest {
     /** These pages define the terms, and so they name the other words too. */
     private static final Set<String> EXEMPT = Set.of("reference/glossary.md", "internals/terms.md");
+
+    /**
+     * The texts of these classes are stored in audit records or compared with the recorded effects of releases, or they
+     * name the released value {@code pace} or a directory of another program.
+     */
+    private static final Pattern FIXED_TEXTS = Pattern.compile(
+            ".*/(DeclareCommands|SessionStateCommands|FormRules"
+                    + "|QueueRules|SelectorRules|GroupRules|ShardChanges|Forecast|JsonPublishes|LimitHarms|BackupFolder)\\.java");
 
     /** Only words that have no other use belong here. A page that explains a released name writes it in italics. */
     private static final List<Term> TERMS = List.of(
@@ -40,6 +48,18 @@ final class ManualWordingTest {
         List<String> problems = new ArrayList<>();
         pages.forEach((name, page) -> problems(page).forEach(problem -> problems.add(name + ": " + problem)));
 
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void errorsAndLogLinesUseTheCommonTerms() throws IOException {
+        Map<String, List<String>> texts = new MainSources(Manual.ROOT).texts();
+        texts.keySet().removeIf(FIXED_TEXTS.asMatchPredicate());
+        List<String> problems = new ArrayList<>();
+        texts.forEach((file, literals) ->
+                problems(String.join(" | ", literals)).forEach(problem -> problems.add(file + ": " + problem)));
+
+        assertThat(texts).hasSizeGreaterThan(1_000);
         assertThat(problems).isEmpty();
     }
 

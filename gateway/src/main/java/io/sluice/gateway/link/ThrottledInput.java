@@ -134,7 +134,9 @@ public final class ThrottledInput implements FrameInput {
     private void charge(boolean completed, int partialBytes) {
         long whole = Math.max(framing.announcedBytes(), partialFrameBytes);
         long part = Math.min(whole, framing.gatheredBytes() + partialBytes);
-        if (!(completed ? wire.inflow().onFramesProcessed(part, whole) : wire.inflow().onPartialFrame(part, whole))) {
+        if (!(completed
+                ? wire.inflow().onFramesProcessed(part, whole)
+                : wire.inflow().onPartialFrame(part, whole))) {
             overloaded();
         }
     }

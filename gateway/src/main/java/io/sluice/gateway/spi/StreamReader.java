@@ -120,7 +120,9 @@ public interface StreamReader {
      * @param filled the sink with the messages, which the caller now owns; null if there are no messages
      */
     record Polled(
-            List<OffsetInfo> places, int throttleMs, @Nullable Sink filled) {}
+            List<OffsetInfo> places,
+            int throttleMs,
+            @Nullable Sink filled) {}
 
     /**
      * The status and offsets of one stream, as the result of a poll or search.

@@ -96,7 +96,7 @@ class MigrateIT {
     void aStoppedClusterArrivesFromItsNewestReplicasAndSurvivesTheLossOfANode() throws Exception {
         end(fill(3, 3, "stop"));
 
-        assertRefused(migrateHere(old.resolve("n1")), "no majority: give the folders of all nodes");
+        assertRefused(migrateHere(old.resolve("n1")), "no majority: give the directories of all nodes");
         assertThat(fresh).isEmptyDirectory();
         assertThat(migrateHere(old).out()).contains("a data directory for each node: n1, n2, n3");
 

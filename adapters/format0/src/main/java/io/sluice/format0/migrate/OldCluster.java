@@ -57,7 +57,7 @@ public final class OldCluster implements Closeable {
         for (OldFolder other : folders.subList(0, folders.size() - 1)) {
             if (other.node().equals(added.node()) || !other.cluster().equals(added.cluster())) {
                 throw new IOException(other.path() + " and " + added.path()
-                        + " are not two nodes of one cluster: give one folder for each node of a cluster");
+                        + " are not two nodes of one cluster: give one directory for each node of a cluster");
             }
         }
     }
@@ -95,7 +95,7 @@ public final class OldCluster implements Closeable {
         }
         if (control.holders().isEmpty()) {
             throw new IOException("no node ever served from " + folders.get(0).path()
-                    + ", so there is nothing to migrate: start this release on an empty folder");
+                    + ", so there is nothing to migrate: start this release on an empty directory");
         }
         requireMajority(CONTROL, control.voters(), voting);
         List<String> pending = control.pending();
@@ -160,7 +160,7 @@ public final class OldCluster implements Closeable {
             }
         }
         if (newest == null) {
-            throw new IOException("none of the folders has " + log + ": give the folders of all nodes");
+            throw new IOException("none of the directories has " + log + ": give the directories of all nodes");
         }
         progress.step(log + ": replaying the replica of node " + newest.node() + " up to entry " + newest.lastIndex());
         return newest;
@@ -172,7 +172,7 @@ public final class OldCluster implements Closeable {
                 holders.stream().filter(node -> !voting.contains(node)).toList();
         if (2 * missing.size() >= holders.size()) {
             throw new IOException("the replicas of " + log + " of nodes " + String.join(", ", missing)
-                    + " are missing, and the others are no majority: give the folders of all nodes");
+                    + " are missing, and the others are no majority: give the directories of all nodes");
         }
     }
 
@@ -186,7 +186,8 @@ public final class OldCluster implements Closeable {
         } catch (IOException | UncheckedIOException e) {
             throw new IOException(
                     "the replica of " + log + " of node " + node + " cannot be copied and read (" + e.getMessage()
-                            + "): check the free disk space; if the replica is damaged, leave that node's folder out",
+                            + "): check the free disk space; if the replica is damaged, leave that"
+                            + " node's directory out",
                     e);
         }
     }

@@ -23,8 +23,8 @@ record OldFolder(
                 ? List.of(given)
                 : Folders.list(given).stream().filter(OldFolder::isOfNode).toList();
         if (found.isEmpty()) {
-            throw new IOException(given + " is no data folder, since it has no " + IDENTITY
-                    + ": give the folder that the node had as --data");
+            throw new IOException(given + " is not a data directory, since it has no " + IDENTITY
+                    + ": give the directory that the node had as --data");
         }
         return found;
     }
@@ -58,7 +58,7 @@ record OldFolder(
             }
         } catch (OverlappingFileLockException e) {
             channel.close();
-            throw new IOException(folder + " is given twice: name each node's folder once", e);
+            throw new IOException(folder + " is given twice: name each node's directory once", e);
         }
         channel.close();
         throw new IOException("a node runs on " + folder + ": stop it, and all other nodes of its cluster, first");

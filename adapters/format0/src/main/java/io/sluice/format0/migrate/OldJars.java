@@ -33,7 +33,7 @@ final class OldJars implements Closeable {
             List.of("io/sluice/queuegroups/machine/WaitingRoom.class", "io/sluice/queuegroups/machine/Moves.class");
 
     private static final String REMEDY =
-            ": check out commit 2b4fd87a, run `./sluice config print` there to build it, and give that folder";
+            ": check out commit 2b4fd87a, run `./sluice config print` there to build it, and give that directory";
 
     private final URLClassLoader loader;
     private final Map<Signature, Method> methods = new HashMap<>();

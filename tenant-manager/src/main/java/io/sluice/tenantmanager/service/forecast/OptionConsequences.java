@@ -237,9 +237,8 @@ record OptionConsequences(Surveys surveys) {
     private List<Consequence> replaced(
             GroupRecord group, QueueSurvey.Surveyed temporary, QueueOptions defined, boolean undeletes) {
         String subject = address(group, temporary) + ": ";
-        String description =
-                "the temporary queue of that name, with " + plural(temporary.messages(), "message")
-                        + " and its bindings";
+        String description = "the temporary queue of that name, with " + plural(temporary.messages(), "message")
+                + " and its bindings";
         QueueOptions own = temporary.ownOptions();
         if (undeletes
                 || !surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
