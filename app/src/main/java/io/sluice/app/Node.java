@@ -103,7 +103,10 @@ final class Node {
                     .toCompletableFuture()
                     .get(2 * DRAIN_MS + Gateway.STORE_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("not all clients disconnected in time: {}", e.toString());
+            LOG.warn(
+                    "not all clients disconnected in time: {}. This is harmless: the node closes their"
+                            + " connections and stops",
+                    e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -43,10 +43,10 @@ final class Shutdown {
     void removed(String why) {
         try {
             LOG.warn(
-                    "the cluster does not count this node among its members ({}): it was removed, and"
-                            + " exits now. It also exits at each further start on this data directory, so stop its"
-                            + " service or pod. To use the node again, add it with `sluice node add` and start it on"
-                            + " an empty data directory",
+                    "the cluster does not count this node among its members ({}): it was removed, and exits"
+                            + " now. It also exits at each further start on this data directory, so stop its service"
+                            + " or pod. To use the node again, add it with `sluice node add NODE --host HOST"
+                            + " --raft-port PORT` and start it on an empty data directory",
                     why);
         } finally {
             halt.run();

@@ -100,7 +100,10 @@ final class Reply {
         }
         Fault.Code code = fault.code();
         if (code == Fault.Code.INTERNAL_FAILURE) {
-            LOG.warn("a request failed: {}", fault.message());
+            LOG.warn(
+                    "a request failed: {}. The SQS client got InternalFailure. If this continues, report it"
+                            + " with this log",
+                    fault.message());
         }
         if (code == Fault.Code.SERVICE_UNAVAILABLE) {
             // A load balancer can give only a new connection to another node.

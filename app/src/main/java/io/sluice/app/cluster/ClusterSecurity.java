@@ -32,8 +32,8 @@ public final class ClusterSecurity implements AutoCloseable {
         watch = cluster.tls().enabled() ? ClusterTlsWatch.start(config, data, meters) : null;
         if (watch == null && cluster.allowsInsecure()) {
             LOG.warn(
-                    "NO TLS BETWEEN NODES (cluster.insecure): whoever reaches ports {}, {} and {} on {} can read and"
-                            + " change everything",
+                    "NO TLS BETWEEN NODES (cluster.insecure): whoever reaches ports {}, {} and {} on {} can"
+                            + " read and change everything. Set cluster.tls.* unless the network is closed",
                     cluster.raftPort(),
                     cluster.busPort(),
                     cluster.gridPort(),

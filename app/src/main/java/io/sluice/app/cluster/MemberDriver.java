@@ -101,7 +101,10 @@ public final class MemberDriver implements AutoCloseable {
                 .onComplete(done -> following = false)
                 .compose(done -> groups.placementChanged())
                 .onFailure(failure -> {
-                    LOG.error("opening or dropping this node's replicas failed, and will be retried", failure);
+                    LOG.error(
+                            "opening or dropping this node's replicas failed, and will be retried. If this"
+                                    + " continues, check the disk",
+                            failure);
                     followed = ClusterMap.EMPTY;
                 });
     }

@@ -76,7 +76,7 @@ public record Membership(String self, List<String> nodes) {
         if (map.replicas().size() != shards) {
             LOG.warn(
                     "log.shards is {}, but the cluster has {}: the cluster's number applies; see `sluice"
-                            + " node add-shard`",
+                            + " node add-shard NUMBER`",
                     shards,
                     map.replicas().size());
         }

@@ -33,7 +33,10 @@ final class StartTime {
         boolean told = false;
         while (!clock.begin(others, System.nanoTime() - beganNs > PATIENCE_NS)) {
             if (!told && System.nanoTime() - beganNs > 2 * PATIENCE_NS) {
-                LOG.warn("waiting for a majority of {} to report their clocks", voters);
+                LOG.warn(
+                        "waiting for a majority of {} to report their clocks. If this continues, start the"
+                                + " missing nodes",
+                        voters);
                 told = true;
                 muteControl.accept(true);
             }

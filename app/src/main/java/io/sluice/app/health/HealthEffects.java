@@ -99,7 +99,7 @@ public final class HealthEffects implements AutoCloseable {
         if (state.isEmpty()) {
             LOG.info("node {} is healthy again", self);
         } else {
-            LOG.warn("node {} is unhealthy: {}", self, state);
+            LOG.warn("node {} is unhealthy: {}. See docs/operations/runbooks.md#a-node-is-unhealthy", self, state);
         }
     }
 

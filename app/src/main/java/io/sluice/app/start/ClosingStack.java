@@ -42,7 +42,10 @@ public final class ClosingStack {
                 part.closeable().close();
             } catch (Exception e) {
                 clean = false;
-                LOG.error("{} did not close cleanly", part.name(), e);
+                LOG.error(
+                        "{} did not close cleanly; the node continues to stop. If this recurs, report it"
+                                + " with this log",
+                        part.name(), e);
             }
         }
         return clean;

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class ClusterCertificate {
     private static final Pattern PKCS8 =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    private static final String RENEW = ": create a new certificate with `./sluice ca issue --renew`";
+    private static final String RENEW =
+            ": create a new certificate with `./sluice ca issue NODE_ID --host HOST --renew`";
 
     private final ClusterTlsSettings settings;
     private final List<String> problems = new ArrayList<>();
@@ -114,7 +115,7 @@ final class ClusterCertificate {
         if (!named.equals(nodeId)) {
             problems.add("cluster.tls.cert names " + (named.isEmpty() ? "no node" : "node " + named)
                     + ", but node.id is " + nodeId + ": create a certificate with `./sluice ca issue " + nodeId
-                    + "`, or have your own CA add the URI urn:sluice:node:" + nodeId
+                    + " --host HOST`, or have your own CA add the URI urn:sluice:node:" + nodeId
                     + " as a subject alternative name");
         }
     }

@@ -135,8 +135,9 @@ public final class ClusterTlsWatch implements AutoCloseable {
         }
         String own = tls.credentials().fingerprint();
         if (now.revoked().contains(own) && !before.revoked().contains(own)) {
-            LOG.warn("this node's cluster.tls.cert was revoked, so the other nodes refuse it: replace the key and the"
-                    + " certificate (`./sluice ca issue --renew`)");
+            LOG.warn(
+                    "this node's cluster.tls.cert was revoked, so the other nodes refuse it: replace the"
+                            + " key and the certificate (`./sluice ca issue NODE_ID --host HOST --renew`)");
         }
     }
 
@@ -187,7 +188,8 @@ public final class ClusterTlsWatch implements AutoCloseable {
         Instant expiry = tls.credentials().expiry();
         if (Instant.now().plus(SOON).isAfter(expiry)) {
             LOG.warn(
-                    "cluster.tls.cert expires on {}: create a new certificate with `./sluice ca issue --renew`",
+                    "cluster.tls.cert expires on {}: create a new certificate with `./sluice ca issue"
+                            + " NODE_ID --host HOST --renew`",
                     expiry);
         }
     }

@@ -86,7 +86,9 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
 
     private static void requireNode(X509Certificate certificate) throws CertificateException {
         if (NodeCertificate.nodeId(certificate).isEmpty()) {
-            throw new CertificateException("its certificate names no node (./sluice ca issue creates one that does)");
+            throw new CertificateException(
+                    "its certificate names no node (./sluice ca issue NODE_ID --host HOST creates one that"
+                            + " does)");
         }
     }
 

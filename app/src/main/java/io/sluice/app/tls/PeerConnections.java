@@ -43,7 +43,10 @@ final class PeerConnections {
             String node = NodeCertificate.nodeId(chain[0]);
             String distrust = distrust(trust, chain);
             if (!distrust.isEmpty()) {
-                LOG.warn("closing the connections with node {}: {}", node, distrust);
+                LOG.warn(
+                        "closing the connections with node {}: {}. Check that node's cluster.tls.cert, and"
+                                + " this node's cluster.tls.ca",
+                        node, distrust);
                 each.getValue().forEach(connection -> connection.abort().run());
             } else if (renewedFor.isEmpty() && closeOutdated(each.getValue(), own)) {
                 renewedFor = node;

@@ -172,8 +172,8 @@ public final class AdminOptions {
         if (found == null) {
             throw new CliException("no admin token: set --admin-token or SLUICE_ADMIN_TOKEN, or point --data at the"
                     + " node's data directory (" + tokenFile(address)
-                    + " cannot be read). A tenant sets SLUICE_URL, or SLUICE_TENANT and"
-                    + " SLUICE_KEY. `sluice context put` saves each");
+                    + " cannot be read). A tenant sets SLUICE_URL, or SLUICE_TENANT and SLUICE_KEY. `sluice"
+                    + " context put NAME` saves each");
         }
         // The HTTP client's own error would print the token.
         if (!InputText.fitsHeader(found)) {

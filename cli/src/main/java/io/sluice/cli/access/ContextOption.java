@@ -89,7 +89,8 @@ public final class ContextOption {
         String tenant = named != null ? named : find(Setting.TENANT, null);
         if (tenant == null) {
             throw CliException.usage(
-                    "TENANT: is missing; name it, set SLUICE_TENANT, or save it with `sluice context put`");
+                    "TENANT: is missing; name it, set SLUICE_TENANT, or save it with `sluice context put"
+                            + " NAME --tenant TENANT`");
         }
         return tenant;
     }

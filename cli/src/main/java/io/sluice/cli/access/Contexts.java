@@ -86,7 +86,7 @@ public final class Contexts {
         if (!saved.isObject()) {
             throw new CliException("there is no context '" + name + "'; "
                     + (names().isEmpty()
-                            ? "`sluice context put` saves one"
+                            ? "`sluice context put NAME` saves one"
                             : "there are " + String.join(", ", names())));
         }
         Map<Setting, String> settings = new EnumMap<>(Setting.class);

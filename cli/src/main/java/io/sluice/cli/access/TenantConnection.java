@@ -92,8 +92,9 @@ public final class TenantConnection {
     private static String need(@Nullable String value, String option, String variable) {
         if (value == null) {
             throw CliException.usage(option + ": is missing; give it, set " + variable
-                    + ", or save it with `sluice context put`"
-                    + (option.equals("--key") ? " (`sluice key create` creates a new API key)" : ""));
+                    + ", or save it with `sluice context put NAME`"
+                    + (option.equals("--key") ?
+                            " (`sluice key create TENANT KEY -p PERMISSION` creates a new API key)" : ""));
         }
         return value;
     }

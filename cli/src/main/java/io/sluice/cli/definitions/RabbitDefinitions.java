@@ -59,11 +59,13 @@ final class RabbitDefinitions {
         each(export, "queues", this::queue);
         each(export, "exchanges", this::exchange);
         each(export, "bindings", this::binding);
-        each(export, "users", item -> gap("user", item, "clients log in with an API key: `sluice key create`"));
+        each(export, "users", item -> gap("user", item,
+                "clients log in with an API key: `sluice key create TENANT KEY -p PERMISSION`"));
         each(
                 export,
                 "permissions",
-                item -> gap("permission", item, "permissions belong to an API key: `sluice key create -p`"));
+                item -> gap("permission", item,
+                        "permissions belong to an API key: `sluice key create TENANT KEY -p PERMISSION`"));
         each(
                 export,
                 "topic_permissions",
@@ -175,7 +177,7 @@ final class RabbitDefinitions {
                     "limits",
                     name,
                     item.path("limits").toString(),
-                    "set the tenant's limits instead: `sluice limits`"));
+                    "set the tenant's limits instead: `sluice limits set TENANT NAME=VALUE`"));
         }
     }
 

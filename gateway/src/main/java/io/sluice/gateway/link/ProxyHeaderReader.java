@@ -34,7 +34,8 @@ public final class ProxyHeaderReader extends ChannelInboundHandlerAdapter {
             header = ProxyHeader.read(gathered);
         } catch (ProxyHeader.Invalid e) {
             LOG.warn(
-                    "closed a connection from {}, which is in gateway.proxies: {}",
+                    "closed a connection from {}, which is in gateway.proxies: {}. Make that proxy send the"
+                            + " PROXY protocol, or remove it from gateway.proxies",
                     context.channel().remoteAddress(),
                     e.getMessage());
             var unused = context.close();

@@ -46,7 +46,10 @@ public final class RetransmissionQueue {
         try {
             return timer.sweep();
         } catch (RuntimeException e) {
-            LOG.error("a command without a response could not be retransmitted", e);
+            LOG.error(
+                    "a command without a response could not be retransmitted. This is a bug: report it with"
+                            + " this log",
+                    e);
             return true;
         }
     }
@@ -73,7 +76,7 @@ public final class RetransmissionQueue {
         try {
             requester.leaderChanged();
         } catch (RuntimeException e) {
-            LOG.error("commands could not be retransmitted to a new leader", e);
+            LOG.error("commands could not be retransmitted to a new leader. This is a bug: report it with this log", e);
         }
     }
 }

@@ -89,7 +89,9 @@ final class EmergencySpace {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(Math.max(0, fileBytes - PIECE_BYTES));
         } catch (IOException e) {
-            LOG.warn("{} could not shrink: {}", file, e.getMessage());
+            LOG.warn(
+                    "{} could not shrink: {}. The disk is full: free some space, and check the disk",
+                    file, e.getMessage());
             return false;
         }
         freedSpace = true;

@@ -148,7 +148,8 @@ final class GroupFormation {
             }
         }
         LOG.warn(
-                "log {} already exists: this node joins it as incarnation {}, at first without a vote",
+                "log {} already exists: this node joins it as incarnation {}, at first without a vote. It"
+                        + " votes once it has copied the log; no action is needed",
                 log,
                 incarnation);
         return incarnation;

@@ -117,9 +117,10 @@ final class JoinRequester implements AutoCloseable {
             LOG.info("log {} is still joining as incarnation {}, at entry {}", log, replica.incarnation(), lastIndex);
         } else {
             LOG.warn(
-                    "log {} has no leader from which this node could copy it{}. Start the nodes that still have their"
-                            + " data. If they are not a majority, run `sluice recover` on the data directory of one of"
-                            + " them, or restore a backup (docs/operations/disaster-recovery.md)",
+                    "log {} has no leader from which this node could copy it{}. Start the nodes that still"
+                            + " have their data. If they are not a majority, run `sluice recover SURVIVOR NEW`, where"
+                            + " SURVIVOR is the data directory of one of them, or restore a backup"
+                            + " (docs/operations/disaster-recovery.md)",
                     log,
                     incomplete.isEmpty() ? "" : ", and " + incomplete + " lack it too");
         }
@@ -171,7 +172,10 @@ final class JoinRequester implements AutoCloseable {
             LOG.info("log {} has joined as incarnation {}", log, replica.incarnation());
         } catch (IOException e) {
             // This is harmless: the next start asks again, and receives the same response.
-            LOG.warn("log {} has joined, but could not record that on disk: {}", log, e.getMessage());
+            LOG.warn(
+                    "log {} has joined, but could not record that on disk: {}. This is harmless: the next"
+                            + " start asks the leader again",
+                    log, e.getMessage());
         }
         return true;
     }

@@ -112,7 +112,10 @@ final class NodeDisk implements Closeable {
                 shrink();
             }
         } catch (RuntimeException e) {
-            LOG.warn("the disk space of {} could not be managed", directory, e);
+            LOG.warn(
+                    "the disk space of {} could not be managed; the node retries. If this continues, check"
+                            + " the disk, and report it with this log",
+                    directory, e);
         }
     }
 
@@ -129,7 +132,10 @@ final class NodeDisk implements Closeable {
         thread.shutdown();
         try (lock) {
             if (!thread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn("{}: work on disk space did not end within {} s", directory, CLOSE_TIMEOUT_S);
+                LOG.warn(
+                        "{}: work on disk space did not end within {} s; the node stops anyway. If this"
+                                + " recurs, check the disk",
+                        directory, CLOSE_TIMEOUT_S);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

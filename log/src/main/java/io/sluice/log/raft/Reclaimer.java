@@ -48,7 +48,10 @@ final class Reclaimer {
         try {
             store.rollOver();
         } catch (IOException e) {
-            LOG.warn("{}: no new segment could be started: {}", log.name(), e.getMessage());
+            LOG.warn(
+                    "{}: no new segment could be started: {}. The node retries, to free disk space. If this"
+                            + " continues, check the disk",
+                    log.name(), e.getMessage());
             return;
         }
         if (store.segmentCount() > 1) {

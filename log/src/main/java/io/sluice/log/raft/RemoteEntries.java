@@ -65,7 +65,7 @@ final class RemoteEntries implements AutoCloseable {
                     store == null || request.getOffset() > store.lastIndex() ? null : store.read(request.getOffset());
             return record == null ? refusal("entry " + request.getOffset() + " is not on this node") : encode(record);
         } catch (IOException e) {
-            LOG.warn("another node asked for an entry that cannot be read: {}", e.getMessage());
+            LOG.warn("another node asked for an entry that cannot be read: {}. Check this node's disk", e.getMessage());
             return refusal(String.valueOf(e.getMessage()));
         }
     }

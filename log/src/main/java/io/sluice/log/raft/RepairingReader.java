@@ -87,7 +87,7 @@ final class RepairingReader {
         for (int round = 0; round < rounds; round++) {
             notFound = false;
             if (repair.run(damage)) {
-                LOG.warn("{}; repaired with the help of the other replicas", damage.getMessage());
+                LOG.warn("{}; repaired with the help of the other replicas. Check the disk", damage.getMessage());
                 return true;
             }
             if (!notFound) {

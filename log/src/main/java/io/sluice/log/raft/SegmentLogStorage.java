@@ -219,7 +219,10 @@ final class SegmentLogStorage implements LogStorage {
 
     @Override
     public boolean reset(long nextLogIndex) {
-        LOG.warn("the log is reset to continue at entry {} after a snapshot from the leader", nextLogIndex);
+        LOG.warn(
+                "the log is reset to continue at entry {} after a snapshot from the leader. This is normal"
+                        + " for a replica that is new or was far behind",
+                nextLogIndex);
         boolean moved = change(() -> store.reset(nextLogIndex, owner.appliedEntryIndex()));
         owner.truncatedPrefix();
         return moved;

@@ -133,7 +133,10 @@ final class Snapshots implements AutoCloseable {
         // JRaft applies a whole backlog before it saves, so one request covers all snapshots that become due meanwhile.
         if (rule.isDueAfter(plainBytes, applyNs, snapshotIndex) && !requested.getAndSet(true)) {
             var unused = take().exceptionally(failure -> {
-                        LOG.warn("{}: snapshot not taken: {}", log, failure.getMessage());
+                        LOG.warn(
+                                "{}: snapshot not taken: {}. The log is complete without it, and the node"
+                                        + " retries. If this continues, check the disk",
+                                log, failure.getMessage());
                         return null;
                     })
                     .thenRun(() -> requested.set(false));
@@ -251,10 +254,13 @@ final class Snapshots implements AutoCloseable {
             }
             if (emergencySpace.isDiskFull()) {
                 // EIO would end the node. The log is complete without this snapshot, and consumers can continue.
-                LOG.warn("{}: snapshot not written, because the disk is full", log);
+                LOG.warn(
+                        "{}: snapshot not written, because the disk is full. The log is complete without"
+                                + " it, but free some space",
+                        log);
                 return new Status(RaftError.EBUSY, "snapshot of %s: the disk is full", log);
             }
-            LOG.error("{}: snapshot not written", log, e);
+            LOG.error("{}: snapshot not written; the node exits. Check the disk, and start the node again", log, e);
             return new Status(RaftError.EIO, "snapshot of %s: %s", log, e.getMessage());
         }
     }

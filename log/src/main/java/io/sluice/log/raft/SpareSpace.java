@@ -88,7 +88,10 @@ final class SpareSpace {
         try {
             return work.on(log);
         } catch (IOException e) {
-            LOG.warn("a spare segment file could not be recycled or deleted: {}", e.toString());
+            LOG.warn(
+                    "a spare segment file could not be recycled or deleted: {}. No message is affected. If"
+                            + " this continues, check the disk",
+                    e.toString());
             return false;
         }
     }

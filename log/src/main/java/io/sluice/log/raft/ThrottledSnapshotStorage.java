@@ -55,7 +55,10 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
                 FileUtils.forceDelete(temporary.toFile());
             }
         } catch (IOException e) {
-            LOG.error("cannot delete the incomplete snapshot {}", temporary, e);
+            LOG.error(
+                    "cannot delete the incomplete snapshot {}, so the log does not open. Check the disk and"
+                            + " the directory's permissions",
+                    temporary, e);
             return false;
         }
         return super.init(none);
@@ -81,7 +84,10 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
             // there.
             Files.createDirectories(temporary.resolve(PinnedSegments.DIRECTORY));
         } catch (IOException e) {
-            LOG.error("cannot create the snapshot directory {}", temporary, e);
+            LOG.error(
+                    "cannot create the snapshot directory {}. Check the disk's free space and the"
+                            + " directory's permissions",
+                    temporary, e);
             return null;
         }
         return writer.init(null) ? writer : null;
@@ -124,7 +130,10 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
         @Override
         public void close() throws IOException {
             if (!isOk()) {
-                LOG.warn("the copy of the leader's snapshot into {} ended early: {}", temporary, getErrorMsg());
+                LOG.warn(
+                        "the copy of the leader's snapshot into {} ended early: {}. The leader will offer"
+                                + " it again. If this continues, check the network and the disks of both nodes",
+                        temporary, getErrorMsg());
             }
             super.close();
         }
@@ -180,7 +189,10 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
                     client.complete(temporary, name);
                 }
             } catch (IOException e) {
-                LOG.warn("cannot complete {} in {}: {}", name, temporary, e.toString());
+                LOG.warn(
+                        "cannot complete {} in {}: {}. The copy of the leader's snapshot fails: check this"
+                                + " node's disk",
+                        name, temporary, e.toString());
                 return !copy.isOk();
             }
             return !copy.isOk() || super.addFile(name, meta);

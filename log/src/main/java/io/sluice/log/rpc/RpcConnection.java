@@ -120,7 +120,10 @@ final class RpcConnection {
         if (waiting.isEmpty()) {
             lastResponseNs = nowNs;
         } else if (nowNs - lastResponseNs > SILENCE_NS && !closed) {
-            LOG.warn("{} has not responded for {} s: reconnecting", socket.remoteAddress(), SILENCE_S);
+            LOG.warn(
+                    "{} has not responded for {} s: reconnecting. If this continues, check that node and"
+                            + " the network",
+                    socket.remoteAddress(), SILENCE_S);
             close();
         }
     }

@@ -128,7 +128,10 @@ public final class VertxRpcServer implements RpcServer {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("the Raft port was not closed cleanly: {}", e.toString());
+            LOG.warn(
+                    "the Raft port was not closed cleanly: {}. This is harmless, because the node is"
+                            + " stopping",
+                    e.toString());
         }
     }
 
@@ -268,7 +271,10 @@ public final class VertxRpcServer implements RpcServer {
                 try {
                     serve.run();
                 } catch (RuntimeException e) {
-                    LOG.warn("a Raft request of {} failed: {}", getRemoteAddress(), e.toString());
+                    LOG.warn(
+                            "a Raft request of {} failed: {}. The other node retries. If this continues,"
+                                    + " report it with this log",
+                            getRemoteAddress(), e.toString());
                     refuse(RaftError.EINTERNAL, "the request failed");
                 }
             };

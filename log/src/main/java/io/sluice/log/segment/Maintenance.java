@@ -95,7 +95,10 @@ final class Maintenance implements AutoCloseable {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn("{}: background file work did not end within {} s", directory, CLOSE_TIMEOUT_S);
+                LOG.warn(
+                        "{}: background file work did not end within {} s; the log closes anyway. If this"
+                                + " recurs, check the disk",
+                        directory, CLOSE_TIMEOUT_S);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -114,7 +114,10 @@ final class SegmentPool {
                 add(makeFile(), segmentBytes);
             }
         } catch (IOException e) {
-            LOG.warn("{}", e.getMessage(), e);
+            LOG.warn(
+                    "{}. The node retries when the log needs a new segment. Check the disk and its free"
+                            + " space",
+                    e.getMessage(), e);
         }
     }
 

@@ -112,7 +112,10 @@ final class SegmentRecovery {
             return null;
         }
         if (found.tornBytes() > 0) {
-            LOG.warn("{}: cut a torn tail of {} bytes at offset {}", path, found.tornBytes(), found.endOffset());
+            LOG.warn(
+                    "{}: cut a torn tail of {} bytes at offset {}. This is normal after a crash, which"
+                            + " leaves the last write incomplete",
+                    path, found.tornBytes(), found.endOffset());
         }
         return new SegmentWriter(segment, staging, found.endOffset(), found.lastCrc());
     }

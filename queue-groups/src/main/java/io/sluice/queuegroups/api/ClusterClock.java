@@ -207,11 +207,11 @@ public final class ClusterClock {
         confirmed = true;
         long stepMs = lowerMedian(agreed) - timeMs;
         if (stepMs > AGREEMENT_MS) {
-            LOG.info("a majority of the clocks agrees: the time of the queues steps forward by {} s", stepMs / 1_000);
+            LOG.info("a majority of the clocks agrees: the cluster's time steps forward by {} s", stepMs / 1_000);
             return timeMs + stepMs;
         }
         if (warnAtMs == NEVER) {
-            LOG.info("a majority of the clocks agrees: the time of the queues is no longer provisional");
+            LOG.info("a majority of the clocks agrees: the cluster's time is no longer provisional");
         }
         return timeMs;
     }
@@ -233,11 +233,12 @@ public final class ClusterClock {
         boolean notable = Math.abs(errorMs) >= DRIFT_WARNING_MS;
         if (notable && !drifts) {
             LOG.warn(
-                    "the wall clocks are {} s {} the time of the queues, which follows by 3 minutes an hour",
+                    "the wall clocks are {} s {} the cluster's time, which follows by 3 minutes an hour."
+                            + " Check the clocks, and run NTP on every node",
                     Math.abs(errorMs) / 1_000,
                     errorMs > 0 ? "ahead of" : "behind");
         } else if (!notable && drifts) {
-            LOG.info("the wall clocks and the time of the queues agree again");
+            LOG.info("the wall clocks and the cluster's time agree again");
         }
         drifts = notable;
     }
@@ -248,7 +249,7 @@ public final class ClusterClock {
         if (!confirmed && nowMs >= warnAtMs) {
             warnAtMs = NEVER;
             LOG.warn(
-                    "the time of the queues is provisional; the wall clocks are ahead of it by these seconds: {}. {}",
+                    "the cluster's time is provisional; the wall clocks are ahead of it by these seconds: {}. {}",
                     offsetsSeconds,
                     majorityAgrees(wallClocks(nowMs))
                             ? "Upgrade the nodes of format 6, whose time cannot step forward"
@@ -257,7 +258,7 @@ public final class ClusterClock {
             offsetsSeconds.values().removeIf(seconds -> Math.abs(seconds) < DRIFT_WARNING_MS / 1_000);
             if (!wrongClocks.containsAll(offsetsSeconds.keySet())) {
                 LOG.warn(
-                        "some wall clocks are ahead of the time of the queues by these seconds: {}. Correct them",
+                        "some wall clocks are ahead of the cluster's time by these seconds: {}. Correct them",
                         offsetsSeconds);
             }
             wrongClocks = offsetsSeconds.keySet();

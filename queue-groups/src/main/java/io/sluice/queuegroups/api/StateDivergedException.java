@@ -14,8 +14,8 @@ public final class StateDivergedException extends IllegalStateException {
      */
     public StateDivergedException(long index) {
         super("entry " + index
-                + ": the state of this replica differs from the leader's by its hash. Which of the two is wrong"
-                + " cannot be known from here,"
-                + " so this one stops; see 'A replica that differs' in docs/operations/cluster.md");
+                + ": the state of this replica differs from the leader's by its hash. Which of the two is"
+                + " wrong cannot be known from here, so this one stops; see 'A replica that differs' in"
+                + " docs/reference/cluster.md");
     }
 }

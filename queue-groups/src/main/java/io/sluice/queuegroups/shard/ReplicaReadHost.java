@@ -67,7 +67,9 @@ record ReplicaReadHost(Context context, ShardReplica replica, NodeParts node, Sh
     @Override
     public void unreadable(Throwable failure) {
         String name = ShardReplica.name(replica.shard());
-        LOG.warn("{}: cannot read the messages of a stream: {}", name, failure.toString());
+        LOG.warn(
+                "{}: cannot read the messages of a stream: {}. If this continues, check the disk",
+                name, failure.toString());
         if (failure instanceof DamagedLogException damage) {
             node.env().fatal().onFatal(name, damage);
         }

@@ -14,7 +14,7 @@ import java.util.List;
 public record AdminSettings(
         AdminTokens tokens, int maxBodyBytes, String clientSecret, String providerCa, boolean secretBesideData) {
     public static final String SECRET_BESIDE_DATA =
-            "the cluster's secret is in the data directory, so a copy of that directory can be decrypted:"
+            "the cluster secret is in the data directory, so a copy of that directory can be decrypted:"
                     + " move the file to another volume, and set cluster.secretKey";
 
     public AdminSettings(String token, int maxBodyBytes) {

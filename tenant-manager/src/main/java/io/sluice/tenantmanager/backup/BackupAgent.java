@@ -160,7 +160,10 @@ final class BackupAgent implements AutoCloseable {
             return true;
         })));
         return Future.join(all)
-                .onFailure(failure -> LOG.warn("the links of a backup were not deleted", failure))
+                .onFailure(failure -> LOG.warn(
+                        "the links of a backup were not deleted. These hard links in the data directory may"
+                                + " use disk space. If this recurs, check the disk",
+                        failure))
                 .mapEmpty();
     }
 

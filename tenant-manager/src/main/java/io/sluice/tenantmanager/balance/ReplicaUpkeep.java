@@ -42,7 +42,10 @@ public final class ReplicaUpkeep implements AutoCloseable {
                 .compose(due -> due.map(plan -> control.proposeOwn(new NodeCommand.PlaceReplicas(plan)))
                         .orElseGet(Future::succeededFuture))
                 .onComplete(done -> planning = false)
-                .onFailure(failure -> LOG.warn("could not place replicas, and will retry: {}", failure.toString()));
+                .onFailure(failure -> LOG.warn(
+                        "could not place replicas, and will retry: {}. If this continues, check that a"
+                                + " majority of the nodes runs",
+                        failure.toString()));
     }
 
     @Override

@@ -77,8 +77,8 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
             String text = sealed.open(principal.tenantId(), signing.accessKeyId(), String.valueOf(secret.sealed()));
             if (text == null) {
                 LOG.warn(
-                        "signing key {} of tenant {} cannot be used: the cluster's secret lacks the key that encrypted"
-                                + " it; add that key to cluster.secretKey again, or rotate the signing key",
+                        "signing key {} of tenant {} cannot be used: the cluster secret lacks the key that"
+                                + " encrypted it; add that key to cluster.secretKey again, or rotate the signing key",
                         principal.keyName(),
                         principal.tenant());
             } else {

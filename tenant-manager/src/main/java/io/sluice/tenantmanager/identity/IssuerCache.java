@@ -182,7 +182,10 @@ public final class IssuerCache {
                 }
                 keys = fetched;
             } else if (failure != null && problem == null) {
-                LOG.warn("the keys at {} could not be fetched: {}", IssuerKeys.firstUrl(issuer), failure.getMessage());
+                LOG.warn(
+                        "the keys at {} could not be fetched: {}. Keys that were fetched earlier stay in"
+                                + " use. If this continues, check the identity provider's address and certificate",
+                        IssuerKeys.firstUrl(issuer), failure.getMessage());
             }
             problem = failure == null ? null : String.valueOf(failure.getMessage());
             fetching = false;

@@ -154,7 +154,10 @@ public final class KeyUseList {
                 recordedSinceMs = lines.isEmpty() ? 0 : Long.parseLong(lines.get(0));
             }
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("cannot read which API keys were in use, so their use is unknown for an hour: {}", e.toString());
+            LOG.warn(
+                    "cannot read which API keys were in use, so their use is unknown for an hour: {}. The"
+                            + " keys still work",
+                    e.toString());
         }
     }
 
@@ -173,7 +176,10 @@ public final class KeyUseList {
         try {
             store.save(lines);
         } catch (IOException e) {
-            LOG.warn("cannot save which API keys are in use: {}", e.toString());
+            LOG.warn(
+                    "cannot save which API keys are in use: {}. The keys still work. If this continues,"
+                            + " check the disk",
+                    e.toString());
         }
     }
 }

@@ -70,7 +70,10 @@ public final class Coordinators {
         Promise<JsonObject> response = Promise.promise();
         loop.services.execute(() -> Future.succeededFuture()
                 .compose(begun -> loop.serve(call))
-                .onFailure(bug -> LOG.error("a call {} of a consumer group could not be served", call.kind(), bug))
+                .onFailure(bug -> LOG.error(
+                        "a call {} of a consumer group could not be served. This is a bug: report it with"
+                                + " this log",
+                        call.kind(), bug))
                 .onComplete(response));
         return response.future();
     }

@@ -137,7 +137,7 @@ public final class TransactionTarget {
                 ErrorCode.FORBIDDEN,
                 "queue groups " + acked.group + " and " + producer.group
                         + " are in different shards: commit the transaction in " + acked.group
-                        + " and ack only there, or ask the operator for `sluice tenant gather`");
+                        + " and ack only there, or ask the operator for `sluice tenant gather TENANT`");
     }
 
     /**

@@ -179,7 +179,7 @@ public final class Compactor {
                 reads.damaged().accept(damage);
             } else if (!closed) {
                 LOG.warn(
-                        "queue {} could not be compacted, will try again: {}",
+                        "queue {} could not be compacted, will try again: {}. If this continues, check the disk",
                         left.getFirst().queueId(),
                         failure.toString());
             }

@@ -36,7 +36,10 @@ public final class BodyFailures {
     }
 
     ShardEvent bodiesLost(QueueGroupVerticle group, long origin, Effect.Deliver deliver, Exception failure) {
-        LOG.error("{}: group {}: cannot read entry {}", logName, group.groupId(), deliver.index(), failure);
+        LOG.error(
+                "{}: group {}: cannot read entry {}. The consumer is closed and must subscribe again. Check"
+                        + " the disk",
+                logName, group.groupId(), deliver.index(), failure);
         if (failure instanceof DamagedLogException) {
             fatal.onFatal(logName, failure);
         }

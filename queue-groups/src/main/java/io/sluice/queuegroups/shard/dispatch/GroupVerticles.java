@@ -107,7 +107,7 @@ public final class GroupVerticles {
         deployed.id()
                 .compose(vertx::undeploy)
                 .onFailure(failure -> LOG.warn(
-                        "queue group {}: cannot undeploy its verticle",
+                        "queue group {}: cannot undeploy its verticle. This is a bug: report it with this log",
                         deployed.verticle().groupId(),
                         failure));
     }

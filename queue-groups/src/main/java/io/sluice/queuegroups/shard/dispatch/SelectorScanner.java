@@ -117,7 +117,10 @@ public final class SelectorScanner {
             } catch (DamagedLogException e) {
                 reads.damaged.accept(e);
             } catch (IOException | RuntimeException e) {
-                LOG.error("tenant {}: cannot evaluate a selector on entry {}; retrying", tenantId, entryIndex, e);
+                LOG.error(
+                        "tenant {}: cannot evaluate a selector on entry {}; retrying. If this continues,"
+                                + " check the disk, and report it with this log",
+                        tenantId, entryIndex, e);
                 context.runOnContext(now -> close(e));
             }
         }

@@ -34,7 +34,10 @@ public final class ReplicaDisks {
     public void heard(String node, boolean isShort) {
         Heard before = heard.put(node, new Heard(isShort, steadyMs.getAsLong()));
         if (isShort && (before == null || !before.isShort())) {
-            LOG.warn("node {} is short of disk space", node);
+            LOG.warn(
+                    "node {} is short of disk space: free some space, or enlarge its disk"
+                            + " (docs/operations/runbooks.md#a-disk-fills-up)",
+                    node);
         } else if (!isShort && before != null && before.isShort()) {
             LOG.info("node {} has disk space again", node);
         }

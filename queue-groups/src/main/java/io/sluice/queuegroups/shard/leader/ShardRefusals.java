@@ -23,7 +23,10 @@ final class ShardRefusals {
         if (problem == null) {
             return null;
         }
-        LOG.warn("a malformed command for queue group {} was refused: {}", command.groupId(), problem);
+        LOG.warn(
+                "a malformed command for queue group {} was refused: {}. This is a bug: report it with this"
+                        + " log",
+                command.groupId(), problem);
         return "malformed command: " + problem;
     }
 

@@ -251,7 +251,10 @@ public final class Consolidator {
             reads.fatal().onFatal(log.name(), failure);
         }
         if (leader.leads()) {
-            LOG.warn("{}: messages could not be consolidated now, will try again: {}", log.name(), failure.toString());
+            LOG.warn(
+                    "{}: messages could not be consolidated now, will try again: {}. If this continues,"
+                            + " check the disk",
+                    log.name(), failure.toString());
         }
     }
 }

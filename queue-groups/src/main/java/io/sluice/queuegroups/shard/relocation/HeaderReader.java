@@ -40,7 +40,8 @@ public final class HeaderReader {
                     .onComplete(done -> asked.remove(wanted.queueId()))
                     .onSuccess(response -> propose.accept(response.forGroup(wanted.tenantId(), groupId)))
                     .onFailure(e -> LOG.warn(
-                            "headers of queue {} could not be read, will try again: {}",
+                            "headers of queue {} could not be read, will try again: {}. The queue needs"
+                                    + " them for its option fairBy. If this continues, check the disk",
                             wanted.queueId(),
                             e.toString()));
         }

@@ -205,6 +205,9 @@ public final class Relocator {
         if (failure instanceof DamagedLogException) {
             reads.fatal.onFatal(log.name(), failure);
         }
-        LOG.warn("{}: a sparse segment could not be emptied now, will try again: {}", log.name(), failure.getMessage());
+        LOG.warn(
+                "{}: a sparse segment could not be emptied now, will try again: {}. If this continues,"
+                        + " check the disk",
+                log.name(), failure.getMessage());
     }
 }

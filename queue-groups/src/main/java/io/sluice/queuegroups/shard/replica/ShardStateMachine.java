@@ -300,7 +300,10 @@ public final class ShardStateMachine implements LogStateMachine {
             throw new IllegalStateException("entry " + index + " cannot be read (" + problem
                     + "): start the release that wrote it, and report this");
         }
-        LOG.warn("entry {} has a command that contradicts the shard's state; its sender got an error", index);
+        LOG.warn(
+                "entry {} has a command that contradicts the shard's state; its sender got an error. This"
+                        + " is a bug: report it with this log",
+                index);
     }
 
     private void publishStats() {

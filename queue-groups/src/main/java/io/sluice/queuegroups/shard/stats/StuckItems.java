@@ -96,7 +96,8 @@ public final class StuckItems {
     void reportParked(StuckItem item) {
         String queue = Partitions.plain(item.place().address());
         String text = "A prepared message of " + queue + " is parked: its owner was asked " + Deferral.MAX_CHECKS
-                + " times and did not decide. Find it with `sluice prepared list`, and commit it or roll it back.";
+                + " times and did not decide. Find it with `sluice prepared list TENANT GROUP/QUEUE`, and"
+                + " commit it or roll it back.";
         events.happened(Event.Kind.PREPARED_PARKED, tenants.name(item.tenantId()), queue, text, /* count= */ 1);
     }
 

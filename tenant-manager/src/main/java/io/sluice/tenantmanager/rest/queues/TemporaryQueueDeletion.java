@@ -142,8 +142,9 @@ public record TemporaryQueueDeletion(
                                 done -> JsonObject.of(
                                         "queue", request.path("group") + "/" + request.path("queue"), "deleted", true));
                     } else {
-                        request.refuse(Problem.unavailable("the queue is not deleted yet, and may be a"
-                                + " defined queue now: run `sluice queue delete`"));
+                        request.refuse(Problem.unavailable(
+                                "the queue is not deleted yet, and may be a defined queue now: run `sluice"
+                                        + " queue delete TENANT GROUP/QUEUE --yes`"));
                     }
                 });
     }

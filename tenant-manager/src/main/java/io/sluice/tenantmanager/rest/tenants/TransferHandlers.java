@@ -151,7 +151,7 @@ public final class TransferHandlers {
     private static void failed(Request request, Throwable failure) {
         HttpServerResponse response = request.ctx().response();
         if (response.headWritten() || response.closed()) {
-            LOG.warn("{} was aborted: {}", request.ctx().normalizedPath(), failure.getMessage());
+            LOG.warn("{} was aborted: {}. Repeat the request", request.ctx().normalizedPath(), failure.getMessage());
             request.ctx().request().connection().close();
         } else if (failure instanceof TransferRefused refused) {
             request.refuse(Problem.of(refused.refused()));

@@ -60,7 +60,8 @@ final class AuditWriter {
         return log.apply(note, requester).andThen(ended -> {
             if (ended.failed()) {
                 LOG.warn(
-                        "{} {} is not in the audit log: {}",
+                        "{} {} is not in the audit log: {}. Only this line records it. If this continues,"
+                                + " check that a majority of the nodes runs",
                         note.action(),
                         note.target(),
                         ended.cause().toString());

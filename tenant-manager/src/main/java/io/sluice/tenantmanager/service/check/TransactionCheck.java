@@ -106,7 +106,7 @@ public record TransactionCheck(ControlService control, DataShards shards) {
         return ControlResult.Refused.conflict(
                 field,
                 change + " while transaction " + TransactionReader.quote(row.name())
-                        + " is unfinished in it: stop the producer, then wait for the transaction's end"
-                        + " or run `sluice transaction abort`");
+                        + " is unfinished in it: stop the producer, then wait for the transaction's end or"
+                        + " run `sluice transaction abort TENANT ID`");
     }
 }

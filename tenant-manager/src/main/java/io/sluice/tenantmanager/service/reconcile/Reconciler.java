@@ -308,7 +308,10 @@ public final class Reconciler implements AutoCloseable {
         }
         // The confirmation may or may not have been appended. Tasks that stay pending are confirmed again, without
         // being sent to the shards again.
-        LOG.warn("the confirmation of shard tasks could not be logged and will be retried: {}", message(failure));
+        LOG.warn(
+                "recording in the control log that definitions have reached their shards failed and will be"
+                        + " retried: {}. If this continues, check that a majority of the nodes runs",
+                message(failure));
         done.addAll(confirming);
         confirming.clear();
         retryLater();

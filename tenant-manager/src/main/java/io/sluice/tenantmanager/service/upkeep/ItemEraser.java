@@ -120,7 +120,10 @@ public final class ItemEraser implements AutoCloseable {
                 .executeBlocking(this::commands, false)
                 .compose(commands ->
                         Future.join(commands.stream().map(propose::apply).toList()))
-                .onFailure(failure -> LOG.warn("erasing deleted queues will be retried: {}", failure.toString()))
+                .onFailure(failure -> LOG.warn(
+                        "erasing deleted queues will be retried: {}. If this continues, check that a"
+                                + " majority of the nodes runs",
+                        failure.toString()))
                 .onComplete(ended -> busy.set(false));
     }
 
@@ -162,7 +165,8 @@ public final class ItemEraser implements AutoCloseable {
             items.stream()
                     .filter(DeletedItem::mayHaveMessages)
                     .forEach(item -> LOG.warn(
-                            "erasing deleted {} of tenant {} early: {}", item.describe(), tenant.name(), reason));
+                            "erasing deleted {} of tenant {} early: {}. It can no longer be undeleted"
+                                    + " (docs/reference/deletion.md)", item.describe(), tenant.name(), reason));
         }
         return new SoftDeleteCommand.EraseItems(
                 tenant.name(), tenant.id(), items.stream().map(DeletedItem::id).toList(), reason);

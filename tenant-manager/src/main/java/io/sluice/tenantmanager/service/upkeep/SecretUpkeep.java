@@ -159,7 +159,10 @@ public final class SecretUpkeep implements AutoCloseable {
         }
         propose.apply(new LimitCommand.ExpireRules(tenant.name()))
                 .onFailure(failure ->
-                        LOG.warn("a limit of tenant {} could not be ended yet: {}", tenant.name(), failure.toString()));
+                        LOG.warn(
+                                "a limit of tenant {} could not be ended yet: {}. The node retries. If this"
+                                        + " continues, check that a majority of the nodes runs",
+                                tenant.name(), failure.toString()));
         return now + MAX_WAIT_MS;
     }
 
@@ -181,7 +184,8 @@ public final class SecretUpkeep implements AutoCloseable {
                 .onSuccess(done -> LOG.info("API key {}: {}", command.target(), what))
                 .onFailure(failure -> {
                     LOG.warn(
-                            "API key {}: {} could not be done yet: {}",
+                            "API key {}: {} could not be done yet: {}. The node retries. If this continues,"
+                                    + " check that a majority of the nodes runs",
                             command.target(),
                             command.action(),
                             failure.toString());

@@ -76,7 +76,10 @@ public final class StorageKeyUpkeep {
     private void ended(@Nullable Throwable failure) {
         busy.set(false);
         if (failure != null && leads) {
-            LOG.warn("storage keys could not be logged yet: {}", failure.toString());
+            LOG.warn(
+                    "storage keys could not be logged yet: {}. The node retries. If this continues, check"
+                            + " that a majority of the nodes runs",
+                    failure.toString());
             vertx.setTimer(RETRY_MS, fired -> wake());
         } else if (changed) {
             wake();

@@ -160,7 +160,8 @@ public final class TenantPurger implements AutoCloseable {
                     busy.set(false);
                     if (count.failed()) {
                         LOG.warn(
-                                "the purge of a deleted tenant will be retried: {}",
+                                "the purge of a deleted tenant will be retried: {}. If this continues,"
+                                        + " check that a majority of the nodes runs",
                                 count.cause().toString());
                     } else if (count.result() == MAX_AT_ONCE) {
                         scan();
