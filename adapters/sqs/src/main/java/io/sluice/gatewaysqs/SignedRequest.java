@@ -72,8 +72,8 @@ final class SignedRequest implements RequestReceiver {
         if (!loop.services.proven(request, principal.tenantId())) {
             reply.refuseUnread(new Fault(
                     Code.REQUEST_THROTTLED,
-                            "The node has no capacity for another connection of this tenant. Use fewer"
-                                    + " connections, or another node."));
+                    "The node has no capacity for another connection of this tenant. Use fewer"
+                            + " connections, or another node."));
             return;
         }
         Checked<Call> read = WireProtocol.of(request.headers()).read(request.headers(), request.uri(), body);

@@ -209,10 +209,10 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
         String folder = "the data directory " + path.toAbsolutePath();
         String found = identity.getProperty("format", "");
         if (!found.matches("[1-9][0-9]{0,8}")) {
-            throw new StartRefused(folder + " names no format in " + IDENTITY +
-                    ", so that file is damaged. In a cluster, start this node on an empty directory with"
-                            + " --replace. On a single node, restore a backup into a new directory"
-                            + " (docs/operations/restore.md)");
+            throw new StartRefused(folder + " names no format in " + IDENTITY
+                    + ", so that file is damaged. In a cluster, start this node on an empty directory with"
+                    + " --replace. On a single node, restore a backup into a new directory"
+                    + " (docs/operations/restore.md)");
         }
         int format = Integer.parseInt(found);
         if (format > FormatVersion.NEWEST) {

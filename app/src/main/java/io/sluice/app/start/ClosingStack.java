@@ -45,7 +45,8 @@ public final class ClosingStack {
                 LOG.error(
                         "{} did not close cleanly; the node continues to stop. If this recurs, report it"
                                 + " with this log",
-                        part.name(), e);
+                        part.name(),
+                        e);
             }
         }
         return clean;

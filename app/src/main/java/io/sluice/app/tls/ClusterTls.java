@@ -86,8 +86,8 @@ public final class ClusterTls {
         NodeCredentials found = ClusterCertificate.check(files, nodeId, Instant.now());
         if (revoked.contains(found.fingerprint())) {
             throw new StartRefused("TLS between nodes: cluster.tls.cert is revoked (fingerprint " + found.fingerprint()
-                    + "): create a new private key and certificate with `./sluice ca issue " + nodeId +
-                            " --host HOST --renew`");
+                    + "): create a new private key and certificate with `./sluice ca issue " + nodeId
+                    + " --host HOST --renew`");
         }
         return found;
     }

@@ -135,9 +135,8 @@ public final class ClusterTlsWatch implements AutoCloseable {
         }
         String own = tls.credentials().fingerprint();
         if (now.revoked().contains(own) && !before.revoked().contains(own)) {
-            LOG.warn(
-                    "this node's cluster.tls.cert was revoked, so the other nodes refuse it: replace the"
-                            + " key and the certificate (`./sluice ca issue NODE_ID --host HOST --renew`)");
+            LOG.warn("this node's cluster.tls.cert was revoked, so the other nodes refuse it: replace the"
+                    + " key and the certificate (`./sluice ca issue NODE_ID --host HOST --renew`)");
         }
     }
 

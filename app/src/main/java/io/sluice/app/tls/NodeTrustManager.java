@@ -87,8 +87,7 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     private static void requireNode(X509Certificate certificate) throws CertificateException {
         if (NodeCertificate.nodeId(certificate).isEmpty()) {
             throw new CertificateException(
-                    "its certificate names no node (./sluice ca issue NODE_ID --host HOST creates one that"
-                            + " does)");
+                    "its certificate names no node (./sluice ca issue NODE_ID --host HOST creates one that" + " does)");
         }
     }
 

@@ -46,7 +46,8 @@ final class PeerConnections {
                 LOG.warn(
                         "closing the connections with node {}: {}. Check that node's cluster.tls.cert, and"
                                 + " this node's cluster.tls.ca",
-                        node, distrust);
+                        node,
+                        distrust);
                 each.getValue().forEach(connection -> connection.abort().run());
             } else if (renewedFor.isEmpty() && closeOutdated(each.getValue(), own)) {
                 renewedFor = node;

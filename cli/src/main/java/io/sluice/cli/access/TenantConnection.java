@@ -93,8 +93,9 @@ public final class TenantConnection {
         if (value == null) {
             throw CliException.usage(option + ": is missing; give it, set " + variable
                     + ", or save it with `sluice context put NAME`"
-                    + (option.equals("--key") ?
-                            " (`sluice key create TENANT KEY -p PERMISSION` creates a new API key)" : ""));
+                    + (option.equals("--key")
+                            ? " (`sluice key create TENANT KEY -p PERMISSION` creates a new API key)"
+                            : ""));
         }
         return value;
     }

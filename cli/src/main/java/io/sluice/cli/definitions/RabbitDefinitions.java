@@ -59,12 +59,17 @@ final class RabbitDefinitions {
         each(export, "queues", this::queue);
         each(export, "exchanges", this::exchange);
         each(export, "bindings", this::binding);
-        each(export, "users", item -> gap("user", item,
-                "clients log in with an API key: `sluice key create TENANT KEY -p PERMISSION`"));
+        each(
+                export,
+                "users",
+                item -> gap(
+                        "user", item, "clients log in with an API key: `sluice key create TENANT KEY -p PERMISSION`"));
         each(
                 export,
                 "permissions",
-                item -> gap("permission", item,
+                item -> gap(
+                        "permission",
+                        item,
                         "permissions belong to an API key: `sluice key create TENANT KEY -p PERMISSION`"));
         each(
                 export,

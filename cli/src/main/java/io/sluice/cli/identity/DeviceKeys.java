@@ -53,9 +53,8 @@ final class DeviceKeys {
                     body.withObjectProperty("secrets").put(name, secrets.get(name));
                 }
             }
-            String remedy =
-                    "run the command again, and then `sluice key rotate TENANT KEY --old-valid 0` for each"
-                            + " name from "
+            String remedy = "run the command again, and then `sluice key rotate TENANT KEY --old-valid 0` for each"
+                    + " name from "
                     + batch.get(0) + " to " + batch.get(batch.size() - 1) + " whose secret you lack";
             JsonNode made = api.generate("POST", path, body, RetryOption.newToken(), remedy);
             for (JsonNode key : made.path("keys")) {

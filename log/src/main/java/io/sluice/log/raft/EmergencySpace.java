@@ -91,7 +91,8 @@ final class EmergencySpace {
         } catch (IOException e) {
             LOG.warn(
                     "{} could not shrink: {}. The disk is full: free some space, and check the disk",
-                    file, e.getMessage());
+                    file,
+                    e.getMessage());
             return false;
         }
         freedSpace = true;

@@ -37,7 +37,9 @@ final class FatalErrorReporter {
     private void notifyListener(Throwable failure) {
         LOG.error(
                 "log {} cannot continue: {}. The node exits: remove this cause, and start the node again",
-                log, failure.getMessage(), failure);
+                log,
+                failure.getMessage(),
+                failure);
         listener.onFatal(log, failure);
     }
 

@@ -175,7 +175,8 @@ final class JoinRequester implements AutoCloseable {
             LOG.warn(
                     "log {} has joined, but could not record that on disk: {}. This is harmless: the next"
                             + " start asks the leader again",
-                    log, e.getMessage());
+                    log,
+                    e.getMessage());
         }
         return true;
     }

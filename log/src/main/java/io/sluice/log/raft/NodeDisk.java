@@ -115,7 +115,8 @@ final class NodeDisk implements Closeable {
             LOG.warn(
                     "the disk space of {} could not be managed; the node retries. If this continues, check"
                             + " the disk, and report it with this log",
-                    directory, e);
+                    directory,
+                    e);
         }
     }
 
@@ -135,7 +136,8 @@ final class NodeDisk implements Closeable {
                 LOG.warn(
                         "{}: work on disk space did not end within {} s; the node stops anyway. If this"
                                 + " recurs, check the disk",
-                        directory, CLOSE_TIMEOUT_S);
+                        directory,
+                        CLOSE_TIMEOUT_S);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -51,7 +51,8 @@ final class Reclaimer {
             LOG.warn(
                     "{}: no new segment could be started: {}. The node retries, to free disk space. If this"
                             + " continues, check the disk",
-                    log.name(), e.getMessage());
+                    log.name(),
+                    e.getMessage());
             return;
         }
         if (store.segmentCount() > 1) {

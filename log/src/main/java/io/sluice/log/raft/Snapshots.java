@@ -136,7 +136,8 @@ final class Snapshots implements AutoCloseable {
                         LOG.warn(
                                 "{}: snapshot not taken: {}. The log is complete without it, and the node"
                                         + " retries. If this continues, check the disk",
-                                log, failure.getMessage());
+                                log,
+                                failure.getMessage());
                         return null;
                     })
                     .thenRun(() -> requested.set(false));

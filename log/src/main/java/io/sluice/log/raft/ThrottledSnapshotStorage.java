@@ -58,7 +58,8 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
             LOG.error(
                     "cannot delete the incomplete snapshot {}, so the log does not open. Check the disk and"
                             + " the directory's permissions",
-                    temporary, e);
+                    temporary,
+                    e);
             return false;
         }
         return super.init(none);
@@ -87,7 +88,8 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
             LOG.error(
                     "cannot create the snapshot directory {}. Check the disk's free space and the"
                             + " directory's permissions",
-                    temporary, e);
+                    temporary,
+                    e);
             return null;
         }
         return writer.init(null) ? writer : null;
@@ -133,7 +135,8 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
                 LOG.warn(
                         "the copy of the leader's snapshot into {} ended early: {}. The leader will offer"
                                 + " it again. If this continues, check the network and the disks of both nodes",
-                        temporary, getErrorMsg());
+                        temporary,
+                        getErrorMsg());
             }
             super.close();
         }
@@ -192,7 +195,9 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
                 LOG.warn(
                         "cannot complete {} in {}: {}. The copy of the leader's snapshot fails: check this"
                                 + " node's disk",
-                        name, temporary, e.toString());
+                        name,
+                        temporary,
+                        e.toString());
                 return !copy.isOk();
             }
             return !copy.isOk() || super.addFile(name, meta);

@@ -36,8 +36,8 @@ record PeerIdentity(String nodeId) {
             if (nodeId.isEmpty()) {
                 throw new RefusedPeerException(
                         Reason.IDENTITY,
-                                "its certificate names no node (./sluice ca issue NODE_ID --host HOST"
-                                        + " creates one that does)");
+                        "its certificate names no node (./sluice ca issue NODE_ID --host HOST"
+                                + " creates one that does)");
             }
             return new PeerIdentity(nodeId);
         } catch (SSLPeerUnverifiedException none) {

@@ -123,7 +123,8 @@ final class RpcConnection {
             LOG.warn(
                     "{} has not responded for {} s: reconnecting. If this continues, check that node and"
                             + " the network",
-                    socket.remoteAddress(), SILENCE_S);
+                    socket.remoteAddress(),
+                    SILENCE_S);
             close();
         }
     }

@@ -129,8 +129,7 @@ public final class VertxRpcServer implements RpcServer {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
-                    "the Raft port was not closed cleanly: {}. This is harmless, because the node is"
-                            + " stopping",
+                    "the Raft port was not closed cleanly: {}. This is harmless, because the node is" + " stopping",
                     e.toString());
         }
     }
@@ -274,7 +273,8 @@ public final class VertxRpcServer implements RpcServer {
                     LOG.warn(
                             "a Raft request of {} failed: {}. The other node retries. If this continues,"
                                     + " report it with this log",
-                            getRemoteAddress(), e.toString());
+                            getRemoteAddress(),
+                            e.toString());
                     refuse(RaftError.EINTERNAL, "the request failed");
                 }
             };

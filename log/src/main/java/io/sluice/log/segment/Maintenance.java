@@ -98,7 +98,8 @@ final class Maintenance implements AutoCloseable {
                 LOG.warn(
                         "{}: background file work did not end within {} s; the log closes anyway. If this"
                                 + " recurs, check the disk",
-                        directory, CLOSE_TIMEOUT_S);
+                        directory,
+                        CLOSE_TIMEOUT_S);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

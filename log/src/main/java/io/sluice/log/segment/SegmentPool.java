@@ -115,9 +115,9 @@ final class SegmentPool {
             }
         } catch (IOException e) {
             LOG.warn(
-                    "{}. The node retries when the log needs a new segment. Check the disk and its free"
-                            + " space",
-                    e.getMessage(), e);
+                    "{}. The node retries when the log needs a new segment. Check the disk and its free" + " space",
+                    e.getMessage(),
+                    e);
         }
     }
 

@@ -115,7 +115,9 @@ final class SegmentRecovery {
             LOG.warn(
                     "{}: cut a torn tail of {} bytes at offset {}. This is normal after a crash, which"
                             + " leaves the last write incomplete",
-                    path, found.tornBytes(), found.endOffset());
+                    path,
+                    found.tornBytes(),
+                    found.endOffset());
         }
         return new SegmentWriter(segment, staging, found.endOffset(), found.lastCrc());
     }

@@ -69,7 +69,8 @@ record ReplicaReadHost(Context context, ShardReplica replica, NodeParts node, Sh
         String name = ShardReplica.name(replica.shard());
         LOG.warn(
                 "{}: cannot read the messages of a stream: {}. If this continues, check the disk",
-                name, failure.toString());
+                name,
+                failure.toString());
         if (failure instanceof DamagedLogException damage) {
             node.env().fatal().onFatal(name, damage);
         }

@@ -185,7 +185,8 @@ public final class IssuerCache {
                 LOG.warn(
                         "the keys at {} could not be fetched: {}. Keys that were fetched earlier stay in"
                                 + " use. If this continues, check the identity provider's address and certificate",
-                        IssuerKeys.firstUrl(issuer), failure.getMessage());
+                        IssuerKeys.firstUrl(issuer),
+                        failure.getMessage());
             }
             problem = failure == null ? null : String.valueOf(failure.getMessage());
             fetching = false;

@@ -138,9 +138,8 @@ public final class LeasedTokenSource implements TokenSource {
     void cutOff() {
         failed.add(1);
         if (cutOff.getAndIncrement() == 0) {
-            LOG.warn(
-                    "Hazelcast does not respond, so this node grants only its share of each rate limit. If"
-                            + " this continues, check the other nodes, and that their cluster.gridPort is reachable");
+            LOG.warn("Hazelcast does not respond, so this node grants only its share of each rate limit. If"
+                    + " this continues, check the other nodes, and that their cluster.gridPort is reachable");
         }
     }
 

@@ -73,7 +73,8 @@ public final class Coordinators {
                 .onFailure(bug -> LOG.error(
                         "a call {} of a consumer group could not be served. This is a bug: report it with"
                                 + " this log",
-                        call.kind(), bug))
+                        call.kind(),
+                        bug))
                 .onComplete(response));
         return response.future();
     }

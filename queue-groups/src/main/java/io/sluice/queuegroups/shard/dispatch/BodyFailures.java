@@ -39,7 +39,10 @@ public final class BodyFailures {
         LOG.error(
                 "{}: group {}: cannot read entry {}. The consumer is closed and must subscribe again. Check"
                         + " the disk",
-                logName, group.groupId(), deliver.index(), failure);
+                logName,
+                group.groupId(),
+                deliver.index(),
+                failure);
         if (failure instanceof DamagedLogException) {
             fatal.onFatal(logName, failure);
         }

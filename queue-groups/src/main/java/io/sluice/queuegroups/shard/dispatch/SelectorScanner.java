@@ -120,7 +120,9 @@ public final class SelectorScanner {
                 LOG.error(
                         "tenant {}: cannot evaluate a selector on entry {}; retrying. If this continues,"
                                 + " check the disk, and report it with this log",
-                        tenantId, entryIndex, e);
+                        tenantId,
+                        entryIndex,
+                        e);
                 context.runOnContext(now -> close(e));
             }
         }

@@ -24,9 +24,9 @@ final class ShardRefusals {
             return null;
         }
         LOG.warn(
-                "a malformed command for queue group {} was refused: {}. This is a bug: report it with this"
-                        + " log",
-                command.groupId(), problem);
+                "a malformed command for queue group {} was refused: {}. This is a bug: report it with this" + " log",
+                command.groupId(),
+                problem);
         return "malformed command: " + problem;
     }
 

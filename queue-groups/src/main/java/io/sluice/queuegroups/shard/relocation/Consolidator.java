@@ -254,7 +254,8 @@ public final class Consolidator {
             LOG.warn(
                     "{}: messages could not be consolidated now, will try again: {}. If this continues,"
                             + " check the disk",
-                    log.name(), failure.toString());
+                    log.name(),
+                    failure.toString());
         }
     }
 }

@@ -208,6 +208,7 @@ public final class Relocator {
         LOG.warn(
                 "{}: a sparse segment could not be emptied now, will try again: {}. If this continues,"
                         + " check the disk",
-                log.name(), failure.getMessage());
+                log.name(),
+                failure.getMessage());
     }
 }

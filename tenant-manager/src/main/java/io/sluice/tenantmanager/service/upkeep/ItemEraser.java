@@ -166,7 +166,10 @@ public final class ItemEraser implements AutoCloseable {
                     .filter(DeletedItem::mayHaveMessages)
                     .forEach(item -> LOG.warn(
                             "erasing deleted {} of tenant {} early: {}. It can no longer be undeleted"
-                                    + " (docs/reference/deletion.md)", item.describe(), tenant.name(), reason));
+                                    + " (docs/reference/deletion.md)",
+                            item.describe(),
+                            tenant.name(),
+                            reason));
         }
         return new SoftDeleteCommand.EraseItems(
                 tenant.name(), tenant.id(), items.stream().map(DeletedItem::id).toList(), reason);

@@ -158,11 +158,11 @@ public final class SecretUpkeep implements AutoCloseable {
             return firstMs;
         }
         propose.apply(new LimitCommand.ExpireRules(tenant.name()))
-                .onFailure(failure ->
-                        LOG.warn(
-                                "a limit of tenant {} could not be ended yet: {}. The node retries. If this"
-                                        + " continues, check that a majority of the nodes runs",
-                                tenant.name(), failure.toString()));
+                .onFailure(failure -> LOG.warn(
+                        "a limit of tenant {} could not be ended yet: {}. The node retries. If this"
+                                + " continues, check that a majority of the nodes runs",
+                        tenant.name(),
+                        failure.toString()));
         return now + MAX_WAIT_MS;
     }
 
