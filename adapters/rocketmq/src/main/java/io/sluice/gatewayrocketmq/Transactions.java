@@ -220,7 +220,9 @@ final class Transactions {
         String queue = topics.queueWithId(
                 request.number("tranStateTableOffset"), named.isEmpty() ? lastQueue : Topics.queueOf(named));
         if (queue == null) {
-            throw Declined.of(ErrorCode.NOT_FOUND, "a transaction has ended after its topic was deleted");
+            throw Declined.of(
+                    ErrorCode.NOT_FOUND,
+                    "a transaction has ended after its topic was deleted: undelete the queue, or send the message again");
         }
         lastQueue = queue;
         String id = idOf(request.number("commitLogOffset"));

@@ -77,7 +77,8 @@ public final class ClusterTls {
             context = SSLContext.getInstance(PROTOCOL);
             context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
         } catch (GeneralSecurityException e) {
-            throw new StartRefused("TLS between nodes: this Java runtime lacks TLS 1.3 (" + e.getMessage() + ")");
+            throw new StartRefused("TLS between nodes: this Java runtime lacks TLS 1.3 (" + e.getMessage()
+                    + "): use a runtime that has it");
         }
         CertificateWatch.showExpiry(meters, "cluster", () -> keys.current().expiry());
     }

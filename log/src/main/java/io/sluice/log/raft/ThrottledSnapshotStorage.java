@@ -108,7 +108,10 @@ final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
         copier.setStorage(this);
         copier.setSnapshotThrottle(receiving);
         if (!copier.init(uri, copy)) {
-            LOG.warn("a snapshot cannot be copied from {}; the leader will offer it again", uri);
+            LOG.warn(
+                    "a snapshot cannot be copied from {}; the leader will offer it again. If this continues,"
+                            + " check the network between the two nodes",
+                    uri);
             return null;
         }
         newestCopy = copier;

@@ -162,7 +162,8 @@ final class BackupAgent implements AutoCloseable {
         return Future.join(all)
                 .onFailure(failure -> LOG.warn(
                         "the links of a backup were not deleted. These hard links in the data directory may"
-                                + " use disk space. If this recurs, check the disk",
+                                + " use disk space, in snapshots/backup, until the next backup or restart deletes them."
+                                + " If this recurs, check the disk",
                         failure))
                 .mapEmpty();
     }

@@ -52,8 +52,8 @@ public record MessageId(long ledger, long entry, int batchIndex) {
         if (ledger == Long.MAX_VALUE) {
             return StartPosition.LATEST;
         } else if (ledger == streamLedger && entry > Long.MAX_VALUE / 2) {
-            throw Declined.notAllowed(
-                    "no message can have the entry " + entry + ": start at earliest, at latest or at a time");
+            throw Declined.notAllowed("no message can have the entry " + entry
+                    + ", which is too large: start at earliest, at latest or at a time");
         } else if (ledger > streamLedger) {
             throw Declined.notAllowed(
                     "the message id " + ledger + ":" + entry + " is not of this topic, whose ledger is " + streamLedger

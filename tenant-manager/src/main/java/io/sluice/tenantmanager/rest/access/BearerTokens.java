@@ -41,7 +41,8 @@ final class BearerTokens {
             if (secret != null && secret.hash().equals(hash)) {
                 if (secret.endsMs() <= nowMs.getAsLong()) {
                     throw new LoginRefused("this token of operator " + operator.name() + " expired at "
-                            + Instant.ofEpochMilli(secret.endsMs()) + ": an admin can rotate it");
+                            + Instant.ofEpochMilli(secret.endsMs())
+                            + ": an admin can rotate it. After a rotation, use the new token");
                 }
                 return Caller.operator("operator " + operator.name(), operator.role());
             }

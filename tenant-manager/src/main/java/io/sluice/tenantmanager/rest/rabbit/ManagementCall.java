@@ -26,7 +26,8 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         TenantRecord tenant = key == null ? null : state.tenant(key.tenant());
         if (key == null || tenant == null || tenant.id() != key.tenantId()) {
             throw new Declined(
-                    Problem.forbidden("this API shows one tenant: send its name and API key as user and password"));
+                    Problem.forbidden("RabbitMQ's management API shows one tenant, and accepts no operator's token:"
+                            + " send the tenant's name and API key as user and password"));
         }
         return new ManagementCall(request, tenant, state);
     }
