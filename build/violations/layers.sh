@@ -5,13 +5,13 @@ LAYERS=(test -Dquick -Dmaven.test.skip=false -Dtest=ModuleDependenciesTest -Dsur
   -pl build/architecture -am)
 must_pass "the tree's layers" "${LAYERS[@]}"
 
-for arrow in config:protocol metrics:config protocol:metrics log:protocol queue-groups:archive \
-  tenant-manager:client gateway:log client:config internal/local:protocol cli:app app:client \
-  verification/benchmark:gateway; do
+ARROWS='config:protocol metrics:config protocol:vertx-access log:protocol queue-groups:archive tenant-manager:client
+  gateway:log client:config internal/local:protocol cli:app app:client verification/benchmark:gateway'
+for arrow in $ARROWS; do dependency "${arrow%:*}" "io.sluice:sluice-${arrow#*:}"; done
+must_fail "${LAYERS[@]}"
+for arrow in $ARROWS; do
   from=${arrow%:*}
   to=${arrow#*:}
-  dependency "$from" "io.sluice:sluice-$to"
-  must_fail "${LAYERS[@]}"
-  because "$from -> $to" " -> sluice-$to"
-  restore
+  package=${from##*/}
+  because "$from -> $to" "io\.sluice\.${package//-/} -> sluice-$to"
 done
