@@ -96,10 +96,11 @@ public sealed interface ShardEvent extends Effect {
      *
      * @param subscription the subscription with which the gateway would subscribe to a further partition for this
      *     consumer
-     * @param unacked for a part of a merged consumer, the unacked messages that its client has received, by ascending
-     *     tag. The shard sends the messages after the last of these again
+     * @param held for a part of a merged consumer, the unacked messages that its client has received, by ascending
+     *     tag. The shard sends the messages after the last of these again (the recorded effects of releases fix the
+     *     names {@code held} and {@link Held})
      */
-    record Resumed(Subscribed consumer, SubscriptionSpec subscription, List<Unacked> unacked) implements ShardEvent {
+    record Resumed(Subscribed consumer, SubscriptionSpec subscription, List<Held> held) implements ShardEvent {
         /**
          * Adjacent unacked messages that the client has already received.
          *
@@ -107,9 +108,9 @@ public sealed interface ShardEvent extends Effect {
          *     message
          * @param failed whether the messages have failed before
          */
-        public record Unacked(ClientTags tags, int key, long bytes, boolean failed) {
+        public record Held(ClientTags tags, int key, long bytes, boolean failed) {
             /** Returns the partition's tag of the last message in the list, or 0 if the list is empty. */
-            public static long lastTag(List<Unacked> all) {
+            public static long lastTag(List<Held> all) {
                 return all.isEmpty() ? 0 : all.get(all.size() - 1).tags().lastTag();
             }
         }

@@ -63,8 +63,8 @@ final class SubscribedWire {
         RecordLayout.writeText(out, spec.name());
         RecordLayout.writeText(out, spec.filter());
         RecordLayout.writeText(out.appendByte((byte) (spec.durable() ? 1 : 0)), spec.options());
-        out.appendInt(event.unacked().size());
-        for (Resumed.Unacked each : event.unacked()) {
+        out.appendInt(event.held().size());
+        for (Resumed.Held each : event.held()) {
             ClientTags tags = each.tags();
             out.appendLong(tags.firstTag()).appendInt(tags.count()).appendLong(tags.clientTag());
             out.appendInt(each.key()).appendLong(each.bytes() | (each.failed() ? FAILED : 0));
@@ -75,12 +75,12 @@ final class SubscribedWire {
     static Resumed readResumed(long sender, WireCursor in, int end) {
         Subscribed consumer = readHead(sender, in);
         SubscriptionSpec spec = new SubscriptionSpec(in.text(), in.text(), in.u8() != 0).withOptions(in.text());
-        List<Resumed.Unacked> unacked = new ArrayList<>();
+        List<Resumed.Held> unacked = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
             ClientTags tags = new ClientTags(in.i64(), in.i32(), in.i64());
             int key = in.i32();
             long sized = in.i64();
-            unacked.add(new Resumed.Unacked(tags, key, sized & ~FAILED, (sized & FAILED) != 0));
+            unacked.add(new Resumed.Held(tags, key, sized & ~FAILED, (sized & FAILED) != 0));
         }
         return new Resumed(readTail(consumer, in, end), spec, unacked);
     }

@@ -139,7 +139,7 @@ class WireTest {
         ShardEvent resumed = new ShardEvent.Resumed(
                 new ShardEvent.Subscribed(1, 2, true, new QueueBounds(3, 4, 5)),
                 new SubscriptionSpec("a", "b.#", true),
-                List.of(new ShardEvent.Resumed.Unacked(new ClientTags(6, 7, 8), -9, 10, true)));
+                List.of(new ShardEvent.Resumed.Held(new ClientTags(6, 7, 8), -9, 10, true)));
         EventBatch sent = new EventBatch(ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(resumed));
         Buffer buffer = Buffer.buffer();
         new EventWire().write(buffer, sent);
@@ -154,7 +154,7 @@ class WireTest {
                         .withWhere("c = 1")
                         .withExclusive(true)
                         .owned(),
-                List.of(new ShardEvent.Resumed.Unacked(new ClientTags(6, 7, 8), -9, 10, false)));
+                List.of(new ShardEvent.Resumed.Held(new ClientTags(6, 7, 8), -9, 10, false)));
         EventBatch sent = new EventBatch(
                 ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(resumed, new ShardEvent.AckOverdue(1, 2, 3, 4)));
         assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);

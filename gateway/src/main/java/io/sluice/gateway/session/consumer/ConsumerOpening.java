@@ -44,7 +44,7 @@ final class ConsumerOpening {
     /** False after a takeover until the shard reports the subscription, which RESUME_CONSUMER does not name. */
     private boolean specKnown;
     /** The unacked deliveries of a resumed part, until its merged consumer has taken them. */
-    private List<ShardEvent.Resumed.Unacked> unacked = List.of();
+    private List<ShardEvent.Resumed.Held> unacked = List.of();
 
     ConsumerOpening(SessionScope scope, QueueRef queue, ConsumerCommands commands) {
         this.scope = scope;
@@ -90,13 +90,13 @@ final class ConsumerOpening {
         spec = response.subscription();
         specKnown = true;
         if (part) {
-            unacked = response.unacked();
+            unacked = response.held();
         }
     }
 
     /** Returns the deliveries of a resumed part that the client has not settled. Later calls return none. */
-    List<ShardEvent.Resumed.Unacked> takeUnacked() {
-        List<ShardEvent.Resumed.Unacked> taken = unacked;
+    List<ShardEvent.Resumed.Held> takeUnacked() {
+        List<ShardEvent.Resumed.Held> taken = unacked;
         unacked = List.of();
         return taken;
     }

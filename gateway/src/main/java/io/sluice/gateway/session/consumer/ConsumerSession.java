@@ -129,7 +129,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     }
 
     /** Returns the deliveries of a resumed part that the client has not settled. Later calls return none. */
-    public List<ShardEvent.Resumed.Unacked> takeUnacked() {
+    public List<ShardEvent.Resumed.Held> takeUnacked() {
         return opening.takeUnacked();
     }
 
@@ -340,7 +340,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     private void onResumed(ShardEvent.Resumed response) {
         opening.onResumed(response, isPart());
         if (isPart()) {
-            deliveries.startAfter(ShardEvent.Resumed.Unacked.lastTag(response.unacked()));
+            deliveries.startAfter(ShardEvent.Resumed.Held.lastTag(response.held()));
         }
         onSubscribed(response.consumer());
     }

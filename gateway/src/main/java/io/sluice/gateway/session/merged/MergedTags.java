@@ -6,7 +6,7 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.KeyHashes;
-import io.sluice.queuegroups.api.ShardEvent.Resumed.Unacked;
+import io.sluice.queuegroups.api.ShardEvent.Resumed.Held;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,8 +116,8 @@ final class MergedTags {
     }
 
     /** Adds the unacked deliveries that a resumed partition has reported. Ignores ranges that overlap known tags. */
-    void restore(ConsumerPart part, List<Unacked> reported, boolean byKey) {
-        for (Unacked each : reported) {
+    void restore(ConsumerPart part, List<Held> reported, boolean byKey) {
+        for (Held each : reported) {
             ClientTags tags = each.tags();
             long last = tags.clientTag() + tags.count() - 1;
             Map.Entry<Long, TagRange> next = unacked.ceilingEntry(tags.clientTag());

@@ -1,7 +1,7 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.queuegroups.api.ClientTags;
-import io.sluice.queuegroups.api.ShardEvent.Resumed.Unacked;
+import io.sluice.queuegroups.api.ShardEvent.Resumed.Held;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,14 +75,14 @@ final class PartTags {
     }
 
     /** Describes the subscriber's leases up to the first one that has no client tag. */
-    static List<Unacked> describeReceived(Subscriber subscriber) {
-        List<Unacked> received = new ArrayList<>();
+    static List<Held> describeReceived(Subscriber subscriber) {
+        List<Held> received = new ArrayList<>();
         for (Lease lease : subscriber.leases()) {
             if (lease.clientTag() == 0) {
                 break;
             }
             ClientTags tags = new ClientTags(lease.firstTag(), lease.run().count(), lease.clientTag());
-            received.add(new Unacked(
+            received.add(new Held(
                     tags,
                     lease.run().key(),
                     lease.run().bytes(),

@@ -255,14 +255,14 @@ public final class SubscriptionConsumers {
 
     /** Confirms the resume to the new connection, and repeats the deliveries that its client has not received. */
     public void announceTakeOver(Subscriber subscriber, AttachConsumerCommand attach, SubscriptionSpec spec) {
-        List<ShardEvent.Resumed.Unacked> unacked = PartTags.describeReceived(subscriber);
+        List<ShardEvent.Resumed.Held> unacked = PartTags.describeReceived(subscriber);
         parts.context()
                 .emit(
                         subscriber.client(),
                         attach.kind() == AttachConsumerCommand.Kind.UNDESCRIBED
                                 ? subscribedEvent(subscriber, 0)
                                 : new ShardEvent.Resumed(subscribedEvent(subscriber, 0), spec, unacked));
-        long receivedTag = subscriber.isPart() ? ShardEvent.Resumed.Unacked.lastTag(unacked) : attach.lastTag();
+        long receivedTag = subscriber.isPart() ? ShardEvent.Resumed.Held.lastTag(unacked) : attach.lastTag();
         parts.checkedOut().resend(subscriber, receivedTag);
     }
 
