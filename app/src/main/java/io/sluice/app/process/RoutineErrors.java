@@ -23,6 +23,8 @@ final class RoutineErrors extends Filter<ILoggingEvent> {
             // An election or a peer's request comes while a replica closes. Only then does connecting fail at once.
             new Rule(RAFT, ": (Node is shutting down|Client service is uninitialized\\.)$"),
             new Rule(RAFT, "^Fail to (init (sending )?channel|check install snapshot connection) to"),
+            // RaftMetaFile refuses to store a vote while its replica closes. It reports a failed disk itself.
+            new Rule(RAFT + "core.NodeImpl", "^Node \\S+ failed to persist (term|votedFor)"),
             // ThrottledSnapshotStorage warns of a copy that ends early. A node whose disk failed logs another error.
             new Rule(RAFT + "storage.snapshot.remote.CopySession", "^Fail to copy data"),
             // JRaft cancels a copy by interrupting its thread.

@@ -67,6 +67,16 @@ final class RoutineErrorsTest {
     }
 
     @Test
+    void anElectionWhileAReplicaClosesIsNoError() {
+        String node = "Node <g-sluice-control/n1:1> failed to ";
+        assertThat(isLogged(RAFT + "core.NodeImpl", node + "persist term=4 and votedFor=n1:1, stepping down.", null))
+                .isFalse();
+        assertThat(isLogged(RAFT + "core.NodeImpl", node + "persist votedFor when voting for n2:1, term=4.", null))
+                .isFalse();
+        assertThat(isLogged(RAFT + "core.NodeImpl", node + "append", null)).isTrue();
+    }
+
+    @Test
     void theGridMayRefuseAFormerMaster() {
         String grid = "com.hazelcast.internal.partition.impl.MigrationManagerImpl";
         assertThat(isLogged(grid, "[127.0.0.1]:5703 claims mastership but it is not a member!", null))
