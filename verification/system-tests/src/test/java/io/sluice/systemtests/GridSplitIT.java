@@ -15,12 +15,18 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A grid with TLS splits, because the network drops its packets, and merges again. Needs root on Linux. */
+/**
+ * A grid with TLS splits, because the network drops its packets, and merges again. Needs root on Linux.
+ *
+ * <p>It runs alone because it adds network interfaces, and Chromium then aborts the requests of the browser tests.
+ */
+@Tag("alone")
 @Timeout(900)
 class GridSplitIT {
     private static final int MESSAGES = 200;
