@@ -222,7 +222,8 @@ final class Transactions {
         if (queue == null) {
             throw Declined.of(
                     ErrorCode.NOT_FOUND,
-                    "a transaction has ended after its topic was deleted: undelete the queue, or send the message again");
+                    "a transaction has ended after its topic was deleted:"
+                            + " undelete the queue, or send the message again");
         }
         lastQueue = queue;
         String id = idOf(request.number("commitLogOffset"));

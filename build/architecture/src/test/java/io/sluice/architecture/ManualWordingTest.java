@@ -20,9 +20,9 @@ final class ManualWordingTest {
      * The texts of these classes are stored in audit records or compared with the recorded effects of releases, or they
      * name the released value {@code pace} or a directory of another program.
      */
-    private static final Pattern FIXED_TEXTS = Pattern.compile(
-            ".*/(DeclareCommands|SessionStateCommands|FormRules"
-                    + "|QueueRules|SelectorRules|GroupRules|ShardChanges|Forecast|JsonPublishes|LimitHarms|BackupFolder)\\.java");
+    private static final Pattern FIXED_TEXTS = Pattern.compile(".*/(DeclareCommands|SessionStateCommands|FormRules"
+            + "|QueueRules|SelectorRules|GroupRules|ShardChanges|Forecast"
+            + "|JsonPublishes|LimitHarms|BackupFolder)\\.java");
 
     /** Only words that have no other use belong here. A page that explains a released name writes it in italics. */
     private static final List<Term> TERMS = List.of(
