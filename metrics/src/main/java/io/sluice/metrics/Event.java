@@ -55,14 +55,16 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         LINK_STALLED,
         /** A link could not copy some messages of its source; counts offsets. */
         LINK_GAP,
-        /** A consumer does not ack its oldest message; counts the checks that found it so. */
+        /** A consumer does not ack its oldest message; counts the checks that found it so, or the ack timeouts. */
         CONSUMER_HUNG,
         /** A queue has a prepared message about which no owner is asked any more; counts the checks that found one. */
         PREPARED_PARKED,
         /** A subscription keeps messages beyond the retention of its stream; counts the checks that found it so. */
         RETENTION_HELD,
         /** The background work of a queue waits for heap; counts the checks that found it so. */
-        WORK_PAUSED;
+        WORK_PAUSED,
+        /** A client has sent a setting that has no effect; occurs once for each setting. */
+        SETTING_IGNORED;
 
         /** As it appears in answers. */
         public String label() {

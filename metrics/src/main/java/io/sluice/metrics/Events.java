@@ -26,6 +26,7 @@ public final class Events {
     private static final long SECOND_MS = 1_000;
 
     private final LongSupplier wallMs;
+    private final IgnoredSettings ignoredSettings;
     private final Map<EventKey, StoredEvent> newest = new HashMap<>();
     private final Map<String, LinkedHashSet<StoredEvent>> byTenant = new HashMap<>();
     /** The events of all tenants, with the most recent one last. */
@@ -57,6 +58,12 @@ public final class Events {
 
     public Events(LongSupplier wallMs) {
         this.wallMs = wallMs;
+        this.ignoredSettings = new IgnoredSettings(this, wallMs);
+    }
+
+    /** Returns the reports of settings that have no effect. They stay longer than their events. */
+    public IgnoredSettings ignoredSettings() {
+        return ignoredSettings;
     }
 
     /**
@@ -121,6 +128,7 @@ public final class Events {
 
     /** Removes the events of a deleted tenant, so that a later tenant of the same name does not see them. */
     synchronized void forget(String tenant) {
+        ignoredSettings.forget(tenant);
         List.copyOf(byTenant.getOrDefault(tenant, new LinkedHashSet<>())).forEach(this::drop);
     }
 
