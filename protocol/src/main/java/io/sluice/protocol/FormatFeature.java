@@ -344,6 +344,17 @@ public enum FormatFeature {
      * request.
      */
     REPEATED_OPERATOR_TOKENS(7),
+    /** A consumer that has timed out gets no messages, and loses its active role and its keys, until it recovers. */
+    TIMED_OUT_CONSUMERS(7),
+    /** At a limit of unsettled runs, a consumer with few unacked messages still gets fresh ones. */
+    CONSUMER_RUN_SHARES(7),
+    /**
+     * A queue's ack timeout limits the leases that a gateway renews on its own. The record of an AMQP 0-9-1 declaration
+     * has {@code x-consumer-timeout}.
+     */
+    TIMED_PULLS(7),
+    /** A new consumer gets a share of the sticky keys, in the mode {@code keyed} or with {@code balanceKeys}. */
+    BALANCED_KEYS(7),
     /** The waiting pull receives of a failed node pause. */
     SILENT_GATEWAYS(7),
     /**
@@ -355,6 +366,8 @@ public enum FormatFeature {
     OUTBOX_TURNS(7),
     /** A redrive or merge that waits for a full queue writes nothing to the log while its queue group is idle. */
     SLEEPING_REDRIVES(7),
+    /** Consumers have priorities, and single active consumers divide the partitions of a queue. */
+    CONSUMER_PRIORITIES(7),
     /**
      * Idle producers are evicted when the heap is short, and their retries are rejected. An evicted producer leaves a
      * record.
@@ -365,11 +378,15 @@ public enum FormatFeature {
      * topic for its deletion.
      */
     CLIENT_EXPIRY(7),
+    /** The parameters of an AMQP 1.0 address are not part of a new queue's name. */
+    ADDRESS_PARAMETERS(7),
     /**
      * The MQTT sessions that have been absent longest lose their messages first. A limit on their heap, which the
      * leader logs, replaces that of a million messages.
      */
     ABSENT_SESSIONS_FIRST(7),
+    /** The option {@code keepUnacked} also protects the consumer groups of Kafka and RocketMQ. */
+    GROUP_FLOORS(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */
     CONSOLIDATED_LANES(7),
     /**

@@ -4,6 +4,7 @@ import static io.sluice.protocol.GroupForm.STATE;
 import static io.sluice.protocol.GroupForm.STREAM;
 import static io.sluice.protocol.GroupForm.TOPIC;
 import static io.sluice.protocol.GroupForm.WORK;
+import static io.sluice.protocol.QueueOption.BALANCE_KEYS;
 import static io.sluice.protocol.QueueOption.BOUNDS;
 import static io.sluice.protocol.QueueOption.COMPACT;
 import static io.sluice.protocol.QueueOption.CONSUMER_MODE;
@@ -30,6 +31,7 @@ import static io.sluice.protocol.QueueOption.PRIORITY;
 import static io.sluice.protocol.QueueOption.PRIORITY_FOR;
 import static io.sluice.protocol.QueueOption.REDELIVERY_DELAY_MS;
 import static io.sluice.protocol.QueueOption.SELECTORS;
+import static io.sluice.protocol.QueueOption.STICKY_KEYS;
 import static io.sluice.protocol.QueueOption.SUBSCRIPTIONS;
 import static io.sluice.protocol.QueueOption.TTL_MS;
 
@@ -139,7 +141,15 @@ public final class OptionRules {
                     FAIR_BY,
                     "queue {queue} has fairBy, so it cannot also order messages by priority: set only one of them"),
             excludes(FAIR_BY, ORDER_BY_KEY, OVERTAKES),
-            unpartitioned(CONSUMER_MODE, "each partition would choose its own consumer, so use orderByKey"),
+            new PairRule(
+                    BALANCE_KEYS,
+                    STICKY_KEYS,
+                    set -> set.has(BALANCE_KEYS) && !set.has(STICKY_KEYS),
+                    "balanceKeys of queue {queue} needs stickyKeys: set both or none"),
+            unpartitioned(
+                    CONSUMER_MODE,
+                    "each partition would choose its own consumer, so use orderByKey,"
+                            + " or a topic or stream with the subscription mode 'single'"),
             unpartitioned(DEAD_LETTER_EXCHANGE, "exchanges are in one shard, so use deadLetterQueue"),
             unpartitioned(KEY_SYNTAX, "an MQTT session keeps one order for all its topics, so use one partition"),
             new PairRule(

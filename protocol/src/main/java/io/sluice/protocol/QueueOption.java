@@ -18,6 +18,7 @@ public final class QueueOption<T> {
     private static final int V3 = 3;
     private static final int V4 = 4;
     private static final int V6 = 6;
+    private static final int V7 = 7;
 
     /** Most messages held, ready and unacked together; 0 for no bound. */
     public static final QueueOption<Long> MAX_MESSAGES = number(V1, 1, "maxMessages", 0);
@@ -223,6 +224,10 @@ public final class QueueOption<T> {
     public static final QueueOption<TextMap> MODES =
             new QueueOption<>(V6, 55, "modes", TextMap.class, TextMap.EMPTY, TextMap::parse);
 
+    /** Whether a new consumer gets a share of the {@link #STICKY_KEYS} of the other consumers. */
+    public static final QueueOption<Boolean> BALANCE_KEYS =
+            new QueueOption<>(V7, 56, "balanceKeys", Boolean.class, false, QueueOption::parseFlag);
+
     /** Two quotation marks: the {@link #DEAD_LETTER_KEY} that removes the key. */
     public static final String EMPTY_KEY = "\"\"";
 
@@ -275,7 +280,8 @@ public final class QueueOption<T> {
             TOMBSTONE_MS,
             COMPACTION_LAG_MS,
             KEEP_UNACKED,
-            MODES);
+            MODES,
+            BALANCE_KEYS);
 
     /**
      * The options that only imitate another broker or an older format. The console, the help and the manual show them

@@ -16,12 +16,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param options with these, the queue behaves as the arguments say
  * @param expiresMs {@code x-expires}; 0 without it
- * @param known the arguments that a later declaration must repeat, as text; without the queue type "classic"
+ * @param known the arguments that have an effect, as text; without the queue type "classic". A later declaration must
+ *     repeat them, except for {@link #CONSUMER_TIMEOUT}
  * @param ignored names of the arguments that have no effect
  */
 public record RabbitArguments(
         QueueOptions options, long expiresMs, SortedMap<String, String> known, List<String> ignored) {
     public static final String QUEUE_TYPE = "x-queue-type";
+
+    /** Sets {@code ackTimeoutMs}. An invalid value is ignored, because earlier releases accepted every value. */
+    public static final String CONSUMER_TIMEOUT = "x-consumer-timeout";
 
     /** The label of a defined queue that holds its {@link #note}. */
     public static final String LABEL = "amqp091";
@@ -31,6 +35,9 @@ public record RabbitArguments(
 
     static final long QUORUM_DELIVERY_LIMIT = 20;
     static final long MAX_LENGTH = 1_000_000_000_000_000L;
+    /** The greatest {@code ackTimeoutMs} that the admin API accepts, so that an exported queue can be applied. */
+    private static final long MAX_TIMEOUT_MS = 86_400_000;
+
     private static final Pattern AGE = Pattern.compile("(\\d{1,12})([YMDhms])");
 
     /**
@@ -43,7 +50,7 @@ public record RabbitArguments(
         return new Translation(arguments).run();
     }
 
-    /** The flags and arguments that a later declaration must repeat, one on each line. */
+    /** Returns the record of a declaration: its flags and {@link #known} arguments, one on each line. */
     public String note(boolean durable, boolean autoDelete) {
         TreeMap<String, String> note = new TreeMap<>(known);
         note.put("durable", Boolean.toString(durable));
@@ -67,6 +74,23 @@ public record RabbitArguments(
                         .with(QueueOption.MAX_PRIORITY, QueueOption.MAX_PRIORITY.standard());
     }
 
+    /** Returns a {@link #note} for a cluster at that version. Older nodes would compare the consumer timeout. */
+    public static String noteInVersion(String note, int version) {
+        if (FormatFeature.TIMED_PULLS.isIn(version) || !note.contains(CONSUMER_TIMEOUT)) {
+            return note;
+        }
+        TreeMap<String, String> entries = new TreeMap<>(TextMap.parse(note).entries());
+        entries.remove(CONSUMER_TIMEOUT);
+        return new TextMap(entries).toString();
+    }
+
+    /** Returns the {@link #CONSUMER_TIMEOUT} of a queue's or consumer's arguments; 0 if it is missing or invalid. */
+    public static long consumerTimeoutMs(Map<String, ? extends @Nullable Object> arguments) {
+        Object value = arguments.get(CONSUMER_TIMEOUT);
+        long timeoutMs = value instanceof Long || value instanceof Integer ? ((Number) value).longValue() : 0;
+        return timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS ? timeoutMs : 0;
+    }
+
     private static final class Translation {
         private final Map<String, ? extends @Nullable Object> arguments;
         private final SortedMap<String, String> known = new TreeMap<>();
@@ -86,6 +110,11 @@ public record RabbitArguments(
             }
             long expiresMs =
                     number("x-expires", 1, MessageValidator.MAX_DURATION_MS).orElse(0L);
+            long timeoutMs = consumerTimeoutMs(arguments);
+            if (timeoutMs > 0) {
+                known.put(CONSUMER_TIMEOUT, Long.toString(timeoutMs));
+                set(QueueOption.ACK_TIMEOUT_MS, timeoutMs);
+            }
             List<String> ignored = arguments.keySet().stream()
                     .filter(name -> !known.containsKey(name))
                     .sorted()

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param seek whether a subscription of a stream moves to {@code start} also if it exists
  * @param presence not 0 if it is {@link #owned}; in a command, the sender of the connection's presence
  * @param mode a subscription with another mode changes to this one, which is refused while it is in use
+ * @param rank the priority of this consumer among the others
  */
 public record SubscriptionSpec(
         String name,
@@ -28,7 +29,8 @@ public record SubscriptionSpec(
         boolean exclusive,
         boolean seek,
         long presence,
-        SubscriptionMode mode) {
+        SubscriptionMode mode,
+        ConsumerRank rank) {
     public static final SubscriptionSpec NONE = new SubscriptionSpec("", "", false);
 
     /** The {@link FormatVersion} that brought {@link #options}. */
@@ -77,6 +79,21 @@ public record SubscriptionSpec(
         this(name, filter, durable, where, start, expireAfterMs, exclusive, seek, presence, SubscriptionMode.DEFAULT);
     }
 
+    /** One for a consumer with the default rank. */
+    public SubscriptionSpec(
+            String name,
+            String filter,
+            boolean durable,
+            String where,
+            StartPosition start,
+            long expireAfterMs,
+            boolean exclusive,
+            boolean seek,
+            long presence,
+            SubscriptionMode mode) {
+        this(name, filter, durable, where, start, expireAfterMs, exclusive, seek, presence, mode, ConsumerRank.DEFAULT);
+    }
+
     /**
      * If SUBSCRIBE makes this durable subscription of a defined queue, it ends with the presence that the connection
      * has in the group. Without a presence the request is refused. A presence owns at most 1,024 subscriptions.
@@ -86,48 +103,67 @@ public record SubscriptionSpec(
     }
 
     public SubscriptionSpec withPresence(long value) {
-        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, exclusive, seek, value, mode);
+        return new SubscriptionSpec(
+                name, filter, durable, where, start, expireAfterMs, exclusive, seek, value, mode, rank);
     }
 
     public SubscriptionSpec withName(String value) {
         return new SubscriptionSpec(
-                value, filter, durable, where, start, expireAfterMs, exclusive, seek, presence, mode);
+                value, filter, durable, where, start, expireAfterMs, exclusive, seek, presence, mode, rank);
     }
 
     public SubscriptionSpec withFilter(String value) {
-        return new SubscriptionSpec(name, value, durable, where, start, expireAfterMs, exclusive, seek, presence, mode);
+        return new SubscriptionSpec(
+                name, value, durable, where, start, expireAfterMs, exclusive, seek, presence, mode, rank);
     }
 
     public SubscriptionSpec withDurable(boolean value) {
-        return new SubscriptionSpec(name, filter, value, where, start, expireAfterMs, exclusive, seek, presence, mode);
+        return new SubscriptionSpec(
+                name, filter, value, where, start, expireAfterMs, exclusive, seek, presence, mode, rank);
     }
 
     public SubscriptionSpec withWhere(String value) {
         return new SubscriptionSpec(
-                name, filter, durable, value, start, expireAfterMs, exclusive, seek, presence, mode);
+                name, filter, durable, value, start, expireAfterMs, exclusive, seek, presence, mode, rank);
     }
 
     public SubscriptionSpec withStart(StartPosition value) {
         return new SubscriptionSpec(
-                name, filter, durable, where, value, expireAfterMs, exclusive, seek, presence, mode);
+                name, filter, durable, where, value, expireAfterMs, exclusive, seek, presence, mode, rank);
     }
 
     public SubscriptionSpec withExpireAfterMs(long value) {
-        return new SubscriptionSpec(name, filter, durable, where, start, value, exclusive, seek, presence, mode);
+        return new SubscriptionSpec(name, filter, durable, where, start, value, exclusive, seek, presence, mode, rank);
     }
 
     public SubscriptionSpec withExclusive(boolean value) {
-        return new SubscriptionSpec(name, filter, durable, where, start, expireAfterMs, value, seek, presence, mode);
+        return new SubscriptionSpec(
+                name, filter, durable, where, start, expireAfterMs, value, seek, presence, mode, rank);
     }
 
     public SubscriptionSpec withSeek(boolean value) {
         return new SubscriptionSpec(
-                name, filter, durable, where, start, expireAfterMs, exclusive, value, presence, mode);
+                name, filter, durable, where, start, expireAfterMs, exclusive, value, presence, mode, rank);
     }
 
     public SubscriptionSpec withMode(SubscriptionMode value) {
         return new SubscriptionSpec(
-                name, filter, durable, where, start, expireAfterMs, exclusive, seek, presence, value);
+                name, filter, durable, where, start, expireAfterMs, exclusive, seek, presence, value, rank);
+    }
+
+    public SubscriptionSpec withRank(ConsumerRank value) {
+        return new SubscriptionSpec(
+                name, filter, durable, where, start, expireAfterMs, exclusive, seek, presence, mode, value);
+    }
+
+    /** Sets the consumer's {@linkplain ConsumerRank#priority priority}. */
+    public SubscriptionSpec withPriority(int value) {
+        return withRank(new ConsumerRank(value, rank.memberId()));
+    }
+
+    /** Returns the spec with the default {@link #rank}, which describes the consumer and not its subscription. */
+    public SubscriptionSpec withoutRank() {
+        return rank.isDefault() ? this : withRank(ConsumerRank.DEFAULT);
     }
 
     public boolean hasOptions() {
@@ -137,7 +173,8 @@ public record SubscriptionSpec(
                 || exclusive
                 || seek
                 || presence != 0
-                || mode != SubscriptionMode.DEFAULT;
+                || mode != SubscriptionMode.DEFAULT
+                || !rank.isDefault();
     }
 
     /** Whether it says more than a name. A pull receive then makes the subscription if that does not exist. */
@@ -155,6 +192,8 @@ public record SubscriptionSpec(
         set.put("seek", seek ? "true" : "");
         set.put("presence", presence == 0 ? "" : Long.toString(presence));
         set.put("mode", mode.text());
+        set.put("priority", rank.priority() == 0 ? "" : Integer.toString(rank.priority()));
+        set.put("memberId", rank.memberId() == 0 ? "" : Long.toString(rank.memberId()));
         set.values().removeIf(String::isEmpty);
         return new TextMap(set).toString();
     }
@@ -172,6 +211,8 @@ public record SubscriptionSpec(
                 case "seek" -> spec.withSeek(QueueOption.parseFlag(value));
                 case "exclusive" -> spec.withExclusive(QueueOption.parseFlag(value));
                 case "mode" -> spec.withMode(SubscriptionMode.parse(value));
+                case "priority" -> spec.withPriority(Integer.parseInt(value));
+                case "memberId" -> spec.withRank(new ConsumerRank(spec.rank.priority(), Long.parseLong(value)));
                 default -> throw new IllegalArgumentException("unknown subscription option " + option.getKey());
             };
         }
@@ -186,6 +227,9 @@ public record SubscriptionSpec(
         if (mode != SubscriptionMode.DEFAULT && !FormatFeature.SUBSCRIPTION_MODES.isIn(version)) {
             return "not all nodes allow a subscription's mode yet: " + FormatVersion.REMEDY;
         }
+        if (!rank.isDefault() && !FormatFeature.CONSUMER_PRIORITIES.isIn(version)) {
+            return "not all nodes allow consumer priorities yet: " + FormatVersion.REMEDY;
+        }
         return FormatFeature.LARGE_SELECTORS.isIn(version) ? null : Selector.problem(where, version);
     }
 
@@ -196,6 +240,9 @@ public record SubscriptionSpec(
         }
         if (mode == SubscriptionMode.SINGLE) {
             return "a pull receive cannot have mode single: use a consumer";
+        }
+        if (!rank.isDefault()) {
+            return "a pull receive cannot have a consumer priority: use a consumer";
         }
         return exclusive
                 ? "a pull receive cannot be exclusive: use a consumer"

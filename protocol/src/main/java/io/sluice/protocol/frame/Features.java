@@ -56,6 +56,12 @@ public final class Features {
     /** The server takes the subscription option {@code mode}, and sends {@link ActiveChanged}. */
     public static final long ACTIVE_CONSUMER = 1 << 30;
 
+    /** The server takes the subscription options {@code priority} and {@code memberId}. */
+    public static final long CONSUMER_PRIORITIES = 1 << 22;
+
+    /** The server sends {@link Warning}. */
+    public static final long WARNINGS = 1 << 21;
+
     /** The bits that each format version brought, from version 1 on. */
     private static final long[] BROUGHT = {
         SETTLED | LZ4,
@@ -63,14 +69,17 @@ public final class Features {
         REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | EXCHANGES | PRESENCES,
         WIDE_MESSAGES | PARTITIONS | LEADER_HINTS,
         0,
-        HOLDS | OVERDUE_ACKS | DELAYED_ACKS | DEFERRED_MESSAGES | ACTIVE_CONSUMER
+        HOLDS | OVERDUE_ACKS | DELAYED_ACKS | DEFERRED_MESSAGES | ACTIVE_CONSUMER,
+        CONSUMER_PRIORITIES | WARNINGS
     };
 
     private Features() {}
 
     /** The bits that a request needs if its subscription has options. */
     static long forOptions(SubscriptionSpec subscription) {
-        return SUBSCRIPTION_OPTIONS | (subscription.mode() == SubscriptionMode.DEFAULT ? 0 : ACTIVE_CONSUMER);
+        return SUBSCRIPTION_OPTIONS
+                | (subscription.mode() == SubscriptionMode.DEFAULT ? 0 : ACTIVE_CONSUMER)
+                | (subscription.rank().isDefault() ? 0 : CONSUMER_PRIORITIES);
     }
 
     /** The bits that a gateway may confirm while that {@link io.sluice.protocol.FormatVersion} is in force. */

@@ -65,7 +65,8 @@ public sealed interface Frame
                 Subscribed,
                 Throttled,
                 Unrouted,
-                Unsubscribe {
+                Unsubscribe,
+                Warning {
     FrameType type();
 
     /** The {@link Features} that a server must have confirmed: an older one would ignore a part of this frame. */

@@ -69,7 +69,9 @@ public enum FrameType {
     DECIDED(100, Sender.SERVER, Decided::read),
     DEFERRED_LISTED(101, Sender.SERVER, DeferredListed::read),
 
-    ACTIVE_CHANGED(102, Sender.SERVER, ActiveChanged::read);
+    ACTIVE_CHANGED(102, Sender.SERVER, ActiveChanged::read),
+
+    WARNING(103, Sender.SERVER, Warning::read);
 
     /** A peer that does not know a type with this bit set skips the frame; any other unknown type is an error. */
     public static final int SKIPPABLE = 0x80;

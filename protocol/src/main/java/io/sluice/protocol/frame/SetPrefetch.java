@@ -14,7 +14,7 @@ public record SetPrefetch(int handle, int prefetchCount, int prefetchBytes, int 
     /** The consumer never gets messages again, and no longer counts as one. It may still settle what it has. */
     public static final int STOP = 1;
 
-    /** The count is a ceiling: the server doubles the prefetch whenever it is used up and the quota allows it. */
+    /** The count is a ceiling: it is never refused, and takes effect as far as the tenant's quota allows. */
     public static final int GROW = 2;
 
     public SetPrefetch(int handle, int prefetchCount, int prefetchBytes) {

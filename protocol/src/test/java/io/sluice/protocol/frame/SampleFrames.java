@@ -162,6 +162,7 @@ final class SampleFrames {
             case REPLIED -> new Replied(u63(), messages(1));
             case DURABILITY -> new GroupDurability(text(), Durability.ofWire(random.nextInt(4)));
             case LEADER_HINT -> new LeaderHint(text());
+            case WARNING -> new Warning(text());
             case HELD -> new Held(text(), text());
             case PARTITIONS ->
                 new GroupPartitions(
