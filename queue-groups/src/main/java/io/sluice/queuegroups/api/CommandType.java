@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public enum CommandType {
     /** This and the following types come from the control shard: definitions and administrative changes. */
     DEFINE_GROUP(1, 1, 3),
-    DEFINE_QUEUE(2, 1, 3, 4, 5, 6),
+    DEFINE_QUEUE(2, 1, 3, 4, 5, 6, 7),
     DELETE_QUEUE(3),
     DELETE_GROUP(4),
     PURGE_QUEUE(5, 1, 4),
@@ -34,6 +34,7 @@ public enum CommandType {
     COPY_SUBSCRIPTION(70, 5, 6),
     KEEP_SUBSCRIPTION(76, 5),
     SET_MODE(94, 6),
+    SET_FLOORS(109, 7),
     /** This and the following types restore data from an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),
@@ -42,9 +43,9 @@ public enum CommandType {
     OPEN_PRODUCER(16, 1, 4, 6),
     CLOSE_PRODUCER(17),
     PUBLISH(18, 1, 3, 4, 5, 6),
-    SUBSCRIBE(19, 1, 3, 4, 5, 6),
+    SUBSCRIBE(19, 1, 3, 4, 5, 6, 7),
     UNSUBSCRIBE(20, 1, 3, 5, 6),
-    SETTLE(21, 1, 5),
+    SETTLE(21, 1, 5, 7),
     SET_PREFETCH(22, 1, 3, 4),
     DETACH_CONSUMER(23, 1, 4, 5, 6),
     ATTACH_CONSUMER(24, 1, 5),
@@ -52,7 +53,7 @@ public enum CommandType {
     GATEWAY_LOST(25),
     SKIP_SEQUENCES(26, 1, 6),
     RECEIVE(27, 1, 2, 3, 4, 6),
-    SETTLE_RECEIPTS(28, 1, 6),
+    SETTLE_RECEIPTS(28, 1, 6, 7),
     CLAIM(29, 3, 4, 6),
     CHANGE_PRESENCE(30, 3, 5, 6),
     DECLARE(31, 3, 4),
@@ -154,7 +155,7 @@ public enum CommandType {
                 (FormatFeature.SUBSCRIPTION_OPTIONS.isIn(layout) ? 0b1 : 0)
                         | (FormatFeature.UNRESUMABLE_CONSUMERS.isIn(layout) ? 0b10 : 0)
                         | (FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b100 : 0);
-            case SETTLE -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b11 : 0b1;
+            case SETTLE -> settleFlags(layout);
             case ATTACH_CONSUMER -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b1 : 0;
             case UNSUBSCRIBE -> unsubscribeFlags(layout);
             case CHANGE_PRESENCE -> FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b1 : 0;
@@ -218,6 +219,11 @@ public enum CommandType {
         return (FormatFeature.SHARED_RELOCATION.isIn(layout) ? 0b1 : 0)
                 | (FormatFeature.INDEX_PAGES.isIn(layout) ? 0b10 : 0)
                 | (FormatFeature.CONSOLIDATED_LANES.isIn(layout) ? 0b100 : 0);
+    }
+
+    private static int settleFlags(int layout) {
+        return (FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b11 : 0b1)
+                | (FormatFeature.TIMED_OUT_CONSUMERS.isIn(layout) ? 0b1100 : 0);
     }
 
     private static int unsubscribeFlags(int layout) {

@@ -1,8 +1,9 @@
 package io.sluice.queuegroups.api;
 
 /**
- * The role of a consumer in a subscription in the mode {@code single}. It only changes to a later constant, so the
- * latest of several reports is the greatest. Events between nodes contain the ordinal.
+ * The role of a consumer in a subscription in the mode {@code single}. Between two demotions it only changes to a
+ * later constant, so the latest of several reports has the most demotions, and then the greatest role. Events between
+ * nodes contain the ordinal.
  */
 public enum ConsumerRole {
     /** The subscription is in another mode. */

@@ -3,9 +3,10 @@ package io.sluice.queuegroups.api;
 import java.util.Map;
 
 /**
- * The messages that a stream with {@code keepUnacked} stores beyond its retention, because of one durable subscription.
- * Immutable.
+ * The messages that a stream with {@code keepUnacked} stores beyond its retention, because of one durable subscription
+ * or consumer group. Immutable.
  *
+ * @param subscription the name of the subscription, or a {@link GroupFloor#holder}
  * @param messages exact for {@code maxMessages}; estimated from the average message size for {@code maxBytes}
  * @param bytes estimated from the average message size
  */

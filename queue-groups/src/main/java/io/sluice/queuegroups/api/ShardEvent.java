@@ -88,8 +88,16 @@ public sealed interface ShardEvent extends Effect {
         }
     }
 
-    /** A consumer's role has changed. The shard repeats the event in its response to each {@link ConsumerAsk}. */
-    record RoleChanged(long sender, int epoch, ConsumerRole role) implements ShardEvent {}
+    /**
+     * A consumer's role has changed. The shard repeats the event in its response to each {@link ConsumerAsk}.
+     *
+     * @param demotions how often the consumer has gone back from active to standing by in this epoch
+     */
+    record RoleChanged(long sender, int epoch, ConsumerRole role, int demotions) implements ShardEvent {
+        public RoleChanged(long sender, int epoch, ConsumerRole role) {
+            this(sender, epoch, role, /* demotions= */ 0);
+        }
+    }
 
     /**
      * The response to ATTACH_CONSUMER: the new connection has taken the consumer over.
@@ -125,8 +133,12 @@ public sealed interface ShardEvent extends Effect {
      * A consumer's oldest message has been unacked for the queue's {@code ackTimeoutMs}. The gateway decides whether
      * the message has timed out: only it can determine how long the client has had the message, and whether the client
      * has an older one. The shard repeats the event after each further {@code ackTimeoutMs}.
+     *
+     * @param tag {@link #TIMED_OUT} in the response to a gateway's query about a consumer that has timed out
      */
-    record AckOverdue(long sender, int epoch, long tag, long timeoutMs) implements ShardEvent {}
+    record AckOverdue(long sender, int epoch, long tag, long timeoutMs) implements ShardEvent {
+        public static final long TIMED_OUT = 0;
+    }
 
     /**
      * Delivers messages that are checked out to a consumer, with their bodies.

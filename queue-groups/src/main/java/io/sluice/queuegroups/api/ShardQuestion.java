@@ -60,6 +60,14 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     public static final ShardQuestion<ConsumerGroupPage.Query, ConsumerGroupPage> CONSUMER_GROUPS = new ShardQuestion<>(
             15, ConsumerGroupPage.Query.class, ConsumerGroupPage.class, "consumer-groups", Retry.BRIEF_ON_DISK);
 
+    /** The floors that the consumer groups of a home group need. From format version 7 on. */
+    public static final ShardQuestion<NeededFloors.Query, NeededFloors> NEEDED_FLOORS =
+            new ShardQuestion<>(109, NeededFloors.Query.class, NeededFloors.class, "needed-floors", Retry.BRIEF);
+
+    /** The floors of consumer groups that streams have. From format version 7 on. */
+    public static final ShardQuestion<PlacedFloors.Query, PlacedFloors> PLACED_FLOORS =
+            new ShardQuestion<>(110, PlacedFloors.Query.class, PlacedFloors.class, "placed-floors", Retry.BRIEF);
+
     /** Rows for the usage records. From format version 3 on. */
     public static final ShardQuestion<UsagePage.Query, UsagePage> USAGE =
             new ShardQuestion<>(20, UsagePage.Query.class, UsagePage.class, "usage-page", Retry.BRIEF_ON_DISK);

@@ -28,6 +28,12 @@ public record StreamRead(
      */
     public static final long GREATEST_TIME = NO_TIME + 1;
 
+    /**
+     * As the time of a cursor that does not search: reads a paused stream too. A node of format 6 ignores both this
+     * value and the pause.
+     */
+    public static final long DESPITE_PAUSE = NO_TIME + 2;
+
     /** What the request does at its cursors. */
     public enum Kind {
         /**
@@ -52,7 +58,8 @@ public record StreamRead(
      *
      * @param maxBytes an approximate limit, which the first message may exceed. A {@link Kind#LOOK} counts at most this
      *     many bytes of the stream towards its {@code minBytes}
-     * @param timeMs the time that a {@link Kind#SEARCH} looks for
+     * @param timeMs the time that a {@link Kind#SEARCH} looks for; otherwise {@link #NO_TIME} or
+     *     {@link #DESPITE_PAUSE}
      * @param uncommitted whether to read the records of open and aborted transactions too; requires format version 5
      */
     public record Cursor(

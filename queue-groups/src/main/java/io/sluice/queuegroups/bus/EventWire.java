@@ -4,7 +4,6 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.queuegroups.api.CommandType;
-import io.sluice.queuegroups.api.ConsumerRole;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Confirmed;
 import io.sluice.queuegroups.api.ShardEvent.ConsumerClosed;
@@ -146,7 +145,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             start(out, 28, e).appendInt(e.epoch()).appendLong(e.tag()).appendInt(e.ownFailures());
             out.appendLong(e.aloneMs()).appendLong(e.besideOthersMs());
         } else if (event instanceof ShardEvent.RoleChanged e) {
-            start(out, 29, e).appendInt(e.epoch()).appendByte((byte) e.role().ordinal());
+            SubscribedWire.write(start(out, 29, e), e);
         } else {
             writeSessionState(out, event);
         }
@@ -232,7 +231,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 26 -> SubscribedWire.readResumed(sender, in, end);
             case 27 -> new ShardEvent.AckOverdue(sender, in.i32(), in.i64(), in.i64());
             case 28 -> new ShardEvent.OnTrial(sender, in.i32(), in.i64(), in.i32(), in.i64(), in.i64());
-            case 29 -> new ShardEvent.RoleChanged(sender, in.i32(), ConsumerRole.values()[in.u8()]);
+            case 29 -> SubscribedWire.readRole(sender, in, end);
             case 40 -> new ShardEvent.Transacted(sender, outcome(in));
             case 41 -> new ShardEvent.Decided(sender, in.i64());
             default -> null;

@@ -5,12 +5,13 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.ConsumerRole;
 import io.sluice.queuegroups.api.ShardEvent.Resumed;
+import io.sluice.queuegroups.api.ShardEvent.RoleChanged;
 import io.sluice.queuegroups.api.ShardEvent.Subscribed;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes the fields of the events {@code Subscribed} and {@code Resumed}; see {@link EventWire}. */
+/** Encodes the fields of {@code Subscribed}, {@code Resumed} and {@code RoleChanged}; see {@link EventWire}. */
 final class SubscribedWire {
     /** The bit that marks unacked messages as failed. It is stored in the highest bit of their size. */
     private static final long FAILED = Long.MIN_VALUE;
@@ -55,6 +56,20 @@ final class SubscribedWire {
 
     private static Subscribed readHead(long sender, WireCursor in) {
         return new Subscribed(sender, in.i32(), in.u8() != 0, new QueueBounds(in.i64(), in.i64(), in.i64()));
+    }
+
+    /** The demotions end the event, and are left out if there were none. */
+    static void write(Buffer out, RoleChanged event) {
+        out.appendInt(event.epoch()).appendByte((byte) event.role().ordinal());
+        if (event.demotions() != 0) {
+            out.appendInt(event.demotions());
+        }
+    }
+
+    static RoleChanged readRole(long sender, WireCursor in, int end) {
+        int epoch = in.i32();
+        ConsumerRole role = ConsumerRole.values()[in.u8()];
+        return new RoleChanged(sender, epoch, role, in.position() + Integer.BYTES > end ? 0 : in.i32());
     }
 
     static void write(Buffer out, Resumed event) {

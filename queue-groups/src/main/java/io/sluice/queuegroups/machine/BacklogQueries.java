@@ -14,6 +14,9 @@ import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.TopicQueue;
+import io.sluice.queuegroups.machine.queue.topic.RetentionFloors;
+import io.sluice.queuegroups.machine.queue.topic.TopicMessageList;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscription;
 import io.sluice.queuegroups.machine.subscription.OldestUnacked;
 import io.sluice.queuegroups.machine.subscription.Subscription;
@@ -118,6 +121,20 @@ public final class BacklogQueries {
                 .topicSubscriptions()
                 .floors()
                 .of(named(queue, after, max), nowMs);
+    }
+
+    /** The slowest consumer group of a stream, and what it keeps beyond the retention. */
+    public record HoldingGroup(SubscriptionStats stats, ExcessRetention excess) {}
+
+    /** Returns null unless a consumer group keeps messages of the queue beyond its retention. */
+    public @Nullable HoldingGroup holdingGroup(long queueId, long nowMs) {
+        if (!(group.queues().find(queueId) instanceof TopicQueue stream)
+                || !stream.definition().keepsUnacked()) {
+            return null;
+        }
+        TopicMessageList list = stream.topicSubscriptions().openUnfilteredList();
+        ExcessRetention excess = RetentionFloors.excessOfGroup(list, nowMs);
+        return excess.messages() == 0 ? null : new HoldingGroup(RetentionFloors.statsOfGroup(list), excess);
     }
 
     private ConsumerBacklog of(QueueDefinition topic, TopicSubscription subscription) {

@@ -59,6 +59,7 @@ import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.RestoreProducerCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.SelectorScanCommand;
+import io.sluice.queuegroups.api.command.SetFloorsCommand;
 import io.sluice.queuegroups.api.command.SetModeCommand;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
@@ -142,7 +143,7 @@ public final class CommandCheck {
             case KEEP_DELETED -> SoftDeleteCommand.read(in);
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
-            case SEEK, TRUNCATE, DROP, TRANSACT, MARK, MARKED -> readForStream(type, in);
+            case SEEK, TRUNCATE, SET_FLOORS, DROP, TRANSACT, MARK, MARKED -> readForStream(type, in);
             case CHANGE_SUBSCRIPTION, KEEP_SUBSCRIPTION, COPY_SUBSCRIPTION, SET_MODE -> readForSubscription(type, in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);
@@ -226,6 +227,7 @@ public final class CommandCheck {
         return switch (type) {
             case SEEK -> SeekCommand.read(in);
             case TRUNCATE -> TruncateCommand.read(in);
+            case SET_FLOORS -> SetFloorsCommand.read(in);
             case DROP -> DropCommand.read(in);
             case TRANSACT -> TransactCommand.read(in);
             case MARK -> MarkCommand.read(in);

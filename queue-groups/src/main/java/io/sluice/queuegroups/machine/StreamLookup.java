@@ -150,6 +150,7 @@ public final class StreamLookup {
     /**
      * Returns the result for one cursor, and adds the runs to read, except for a LOOK. An offset before the head, or
      * from {@link #end} on, gets no runs. An offset in a gap, such as compaction leaves, continues at the next message.
+     * A paused stream ends at the cursor, so its readers wait as they do for new messages.
      */
     private Part lookUp(TopicMessageList stream, Cursor cursor) {
         MessageList list = stream.ready;
@@ -158,6 +159,9 @@ public final class StreamLookup {
             return Part.at(list.headPosition(), list.end(), list.end(), new Unread(list.messages(), list.bytes(), 0));
         }
         end = cursor.uncommitted() ? list.end() : list.stable().end();
+        if (stream.isPaused() && !searches && cursor.timeMs() != StreamRead.DESPITE_PAUSE) {
+            end = Math.min(end, cursor.offset());
+        }
         Part nothing = Part.at(list.headPosition(), list.end(), searches ? list.end() : end, Unread.NONE);
         long from = searches ? candidate(stream, cursor) : cursor.offset();
         if (from < list.headPosition() || from >= end) {

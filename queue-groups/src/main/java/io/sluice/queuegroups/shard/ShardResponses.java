@@ -58,6 +58,7 @@ final class ShardResponses {
                 (delayMs, task) -> node.env().vertx().setTimer(delayMs, fired -> task.run()));
         addQueueQuestions(readers.figures);
         addRoutingQuestions();
+        addFloorQuestions();
         add(
                 ShardQuestion.MOVE_STATUS,
                 query -> leader.ask(machine -> machine.moves().status(query.groupId(), query.moveId())));
@@ -130,6 +131,15 @@ final class ShardResponses {
                 ShardQuestion.CONSUMER_GROUPS,
                 query -> query.groupId(),
                 (machine, query) -> machine.groups().consumerGroups(query));
+    }
+
+    private void addFloorQuestions() {
+        add(
+                ShardQuestion.NEEDED_FLOORS,
+                query -> ofGroup(query.groupId(), machine -> machine.groups().neededFloors(query, nowMs(machine))));
+        add(
+                ShardQuestion.PLACED_FLOORS,
+                query -> ofGroup(query.groupId(), machine -> machine.groups().placedFloors(query)));
     }
 
     private void addRoutingQuestions() {

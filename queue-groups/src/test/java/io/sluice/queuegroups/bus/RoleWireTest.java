@@ -28,6 +28,13 @@ class RoleWireTest {
     }
 
     @Test
+    void demotionsArriveAsTheyWereSent() {
+        List<ShardEvent> events = List.of(new ShardEvent.RoleChanged(1, 2, ConsumerRole.STANDBY, 3));
+        EventBatch sent = new EventBatch(1, 3, 4, 6, Sharing.UNKNOWN, events);
+        assertThat(WireTest.roundTrip(new EventWire(), sent)).isEqualTo(sent);
+    }
+
+    @Test
     void theModeOfASubscriptionArrivesAsItWasSent() {
         SubscriptionList sent = new SubscriptionList(List.of(
                 new SubscriptionStats("s", "#", true, false, 4, 5, 6, 7, 8, 9, 10, "", 11, SubscriptionMode.KEYED)));

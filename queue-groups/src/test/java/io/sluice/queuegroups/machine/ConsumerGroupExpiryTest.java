@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.NeededFloors;
 import io.sluice.queuegroups.api.command.ChangeSessionStateCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.queuegroups.api.sessionstate.StoredConsumerGroup;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -21,10 +25,14 @@ class ConsumerGroupExpiryTest {
 
     /** Holds it for 300 ms. */
     private void visit(Map<String, String> changes) {
+        visit("g", changes, 300);
+    }
+
+    private void visit(String id, Map<String, String> changes, long holdMs) {
         long claim = ++sender;
         apply(
                 new ClaimCommand(
-                        ConsumerGroupEntries.clientId("g"),
+                        ConsumerGroupEntries.clientId(id),
                         ConsumerGroupEntries.KEY_NAME,
                         ClaimMode.RESUME,
                         1_000,
@@ -33,7 +41,7 @@ class ConsumerGroupExpiryTest {
                         ByteBuffer.allocate(0)),
                 claim);
         apply(new ChangeSessionStateCommand(claim, 1, false, false, -1, changes), ++sender);
-        group.pass(300);
+        group.pass(holdMs);
         apply(new ChangeSessionStateCommand(claim, 2, false, true, -1, Map.of()), ++sender);
     }
 
@@ -62,6 +70,27 @@ class ConsumerGroupExpiryTest {
         visit(Map.of(offset.name(), offset.value()));
         visit(Map.of());
         assertEndsAfter(400);
+    }
+
+    private NeededFloors floorsAfter(String after) {
+        var query = new NeededFloors.Query(GROUP, "", after, List.of(new NeededFloors.Topic(1, 2_000)));
+        return group.home().machine.groups().neededFloors(query, 0);
+    }
+
+    @Test
+    void floorsAreReadInPagesAndEndWithTheirGroups() {
+        visit("a", StoredConsumerGroup.subscribing("t", 1), 0);
+        visit("b", StoredConsumerGroup.subscribing("t", 1), 0);
+        var offset = new ConsumerGroupEntries.CommittedOffset("t", 0, 1, 5, -1, 0, 1, "");
+        var ofDeletedTopic = new ConsumerGroupEntries.CommittedOffset("t", 1, 2, 5, -1, 0, 1, "");
+        visit("c", Map.of(offset.name(), offset.value(), ofDeletedTopic.name(), ofDeletedTopic.value()), 0);
+
+        NeededFloors first = floorsAfter("");
+        assertThat(first.rows()).hasSize(2_000).allMatch(row -> row.floor().equals(new GroupFloor(1, "a")));
+        assertThat(floorsAfter(first.next()).rows())
+                .containsExactly(new NeededFloors.Row(new NeededFloors.Partition(1, 0), new GroupFloor(6, "c")));
+        group.pass(1_000);
+        assertThat(floorsAfter("").rows()).isEmpty();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -23,6 +24,7 @@ import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
+import io.sluice.queuegroups.api.command.SetFloorsCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand;
 import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand.Step;
@@ -142,6 +144,49 @@ class KeepUnackedTest {
         assertThat(ExcessRetention.in(details())).isEqualTo(ExcessRetention.NONE);
         assertThat(h.machine.ledgers().usage(TENANT).storageBytes()).isEqualTo(keptCount * SIZE);
         assertThat(missed()).containsExactly(0L);
+    }
+
+    private void placeFloor(long readMs, boolean complete, GroupFloor floor) {
+        var items = List.of(new SetFloorsCommand.Item(QUEUE, floor));
+        clients.apply(new SetFloorsCommand(readMs, complete, items).forGroup(TENANT, GROUP));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"maxMessages", "maxBytes", "maxAgeMs"})
+    void eachLimitWaitsForAConsumerGroupWhoseFloorCameBeforeTheOption(String limit) {
+        define(STREAM.with(Map.of("keepUnacked", false)));
+        publish(10);
+        placeFloor(1, true, new GroupFloor(3, "g"));
+        define(STREAM.with(Map.of(limit, limit.equals("maxBytes") ? 2 * SIZE : 2)));
+        clients.pass(10 * AGE_MS);
+        h.restart();
+
+        long keptCount = limit.equals("maxAgeMs") ? 0 : 2;
+        assertThat(firstOffset()).isEqualTo(3);
+        assertThat(ExcessRetention.in(details()))
+                .isEqualTo(new ExcessRetention("consumer group g", 8 - keptCount, (8 - keptCount) * SIZE));
+        placeFloor(2, true, GroupFloor.NONE);
+        assertThat(firstOffset()).isEqualTo(11 - keptCount);
+    }
+
+    @Test
+    void onlyALaterReadingOfAllConsumerGroupsRaisesTheirFloor() {
+        define(TWO);
+        placeFloor(10, true, new GroupFloor(5, "a"));
+        placeFloor(30, false, new GroupFloor(2, "b"));
+        publish(10);
+        placeFloor(20, true, new GroupFloor(5, "a"));
+        placeFloor(40, false, new GroupFloor(6, "a"));
+        placeFloor(40, true, GroupFloor.NONE);
+        assertThat(firstOffset()).isEqualTo(2);
+
+        placeFloor(50, true, new GroupFloor(6, "a"));
+        assertThat(firstOffset()).isEqualTo(6);
+        define(TWO.with(Map.of("keepUnacked", false)));
+        assertThat(firstOffset()).isEqualTo(9);
+        define(TWO);
+        publish(2);
+        assertThat(firstOffset()).isEqualTo(11);
     }
 
     @Test

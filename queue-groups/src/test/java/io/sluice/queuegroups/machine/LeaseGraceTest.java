@@ -186,6 +186,33 @@ class LeaseGraceTest {
     }
 
     @Test
+    void anAckTimeoutLimitsOnlyALeaseThatAGatewayRenews() {
+        begin(FormatVersion.NEWEST);
+        setAckTimeout(300);
+        receive(1);
+        assertThat(settle(Action.EXTEND, 900, receive(2))).isTrue();
+        long renewed = receive(3);
+        h.tick(100);
+        assertThat(settle(Action.RENEW, 1_000, renewed)).isTrue();
+
+        h.tick(199);
+        assertThat(dead()).isZero();
+        h.tick(1);
+        assertThat(dead()).isOne();
+        h.tick(599);
+        assertThat(dead()).isOne();
+        h.tick(100);
+        assertThat(dead()).isEqualTo(2);
+        h.tick(1);
+        assertThat(dead()).isEqualTo(3);
+    }
+
+    private void setAckTimeout(long ms) {
+        QueueOptions options = QueueOptions.DEFAULT.with(QueueOption.MAX_DELIVERIES, 1L);
+        h.queue(QUEUE, options.with(QueueOption.ACK_TIMEOUT_MS, ms), DEAD);
+    }
+
+    @Test
     void keepingALeaseNeitherShortensNorRevivesIt() {
         begin(FormatVersion.NEWEST);
         long shorter = receive(1);

@@ -101,6 +101,34 @@ class ManyUnackedTest {
     }
 
     @Test
+    void aConsumerAtTheLimitDoesNotBlockAnotherOfItsQueue() {
+        Taker hung = consumerOfMany(BY_KEY, SubscriptionSpec.NONE);
+        clients.pass(1);
+        Taker working = clients.subscribe(QUEUE, 100);
+        for (int tag = 1; tag <= 5; tag++) {
+            assertThat(working.ids()).hasSize(tag);
+            clients.apply(h.settle(working.sender, working.consumerEpoch, tag, Harness.ack(tag, tag)));
+        }
+        assertThat(hung.ids()).hasSize(BOUND);
+    }
+
+    @Test
+    void theShareOfAnIdleConsumerDoesNotLiftTheLimitForTheOwnersOfKeys() {
+        h.queue(QUEUE, BY_KEY);
+        Taker hung = clients.subscribe(QUEUE, COUNT);
+        // Two keys alternate, so no message shares a run with another.
+        List<Messages.Spec> messages = ids().stream()
+                .map(id -> new Messages.Spec(id).withKey("k" + id % 2))
+                .toList();
+        clients.send(QUEUE, messages);
+        clients.pass(1);
+
+        clients.subscribe(QUEUE, 100);
+        clients.pass(1_000);
+        assertThat(hung.ids()).hasSize(BOUND);
+    }
+
+    @Test
     void messagesThatWaitStayBoundedWithinAGrant() {
         Taker taker = holderOfAll();
         clients.apply(h.settle(taker.sender, taker.consumerEpoch, 1, Harness.requeue(1, BOUND, 60_000)));

@@ -5,6 +5,7 @@ import static io.sluice.queuegroups.machine.Harness.only;
 import static io.sluice.queuegroups.machine.Harness.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -86,6 +87,23 @@ class PauseAndAckTimeoutTest {
         assertThat(timeOut(epoch + 1)).as("another epoch").isEmpty();
         assertThat(timeOut(epoch)).containsExactly(1L);
         assertThat(timeOut(epoch)).as("a repeat").isEmpty();
+    }
+
+    @Test
+    void aConsumerStaysTimedOutAfterARestartUntilItSettlesOrTheTimeoutIsRemoved() {
+        h.apply(new RaiseVersionCommand(7).forShard());
+        QueueOptions single = QueueOptions.DEFAULT.with(QueueOption.CONSUMER_MODE, ConsumerMode.SINGLE);
+        h.queue(QUEUE, single.with(QueueOption.ACK_TIMEOUT_MS, 1_000L));
+        int epoch = subscribe(1, 1);
+        clients.send(QUEUE, plain(1, 1));
+        assertThat(timeOut(epoch)).isEmpty();
+        h.restart();
+        assertThat(h.ids(h.tick(60_000))).isEmpty();
+        assertThat(h.ids(h.apply(h.settle(1, epoch, 1, ack(1, 1))))).containsExactly(1L);
+
+        h.apply(new TimeOutCommand(epoch, 2, false, false).from(Harness.TENANT, Harness.GROUP, Harness.ORIGIN, 1));
+        assertThat(h.ids(h.tick(60_000))).isEmpty();
+        assertThat(h.ids(h.queue(QUEUE, single))).containsExactly(1L);
     }
 
     private List<Long> timeOut(int epoch) {

@@ -32,6 +32,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -96,6 +97,18 @@ class SelectorSimulationTest {
         }
     }
 
+    @Test
+    void balancedKeysLeaveNothingBehind() {
+        for (long seed : Seeds.from(0, 8).toArray()) {
+            World world = new World("work", seed, UnaryOperator.identity());
+            world.h.apply(new RaiseVersionCommand(7).forShard());
+            world.sticky = true;
+            world.balanced = true;
+            world.arrange(seed % 2 == 0, true);
+            world.run();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"strict", "share"})
     void theRulesOfPrioritiesLeaveNothingBehind(String rule) {
@@ -104,6 +117,18 @@ class SelectorSimulationTest {
             world.h.apply(new RaiseVersionCommand(4).forShard());
             world.priorityRule = rule;
             world.arrange(true, true);
+            world.run();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "priority", "orderByKey"})
+    void consumerPrioritiesLeaveNothingBehind(String options) {
+        for (long seed : Seeds.from(0, 4).toArray()) {
+            World world = new World("work", seed, UnaryOperator.identity());
+            world.h.apply(new RaiseVersionCommand(7).forShard());
+            world.consumerPriorities = true;
+            world.arrange(options.contains("priority"), options.contains("orderByKey"));
             world.run();
         }
     }
@@ -138,6 +163,8 @@ class SelectorSimulationTest {
         private boolean ranked;
         private boolean ordered;
         private boolean sticky;
+        private boolean balanced;
+        private boolean consumerPriorities;
         private String priorityRule = "age";
         private Taker keeper;
 
@@ -168,6 +195,8 @@ class SelectorSimulationTest {
                             priorityRule,
                             "stickyKeys",
                             sticky,
+                            "balanceKeys",
+                            balanced,
                             "maxDeliveries",
                             1_000)));
         }
@@ -194,7 +223,9 @@ class SelectorSimulationTest {
             for (Taker taker : takers.keySet()) {
                 List<Long> held = ofKey("k.whole", taker.ids());
                 if (sticky && !held.isEmpty()) {
-                    keeper = takers.containsKey(keeper) ? keeper : taker;
+                    boolean mayMove = !takers.containsKey(keeper)
+                            || balanced && ofKey("k.whole", keeper.ids()).isEmpty();
+                    keeper = mayMove ? taker : keeper;
                     assertThat(taker).as("seed %d: keeper of a key", seed).isSameAs(keeper);
                     // A returned message comes behind those that the keeper holds.
                     held = held.stream().sorted().toList();
@@ -279,7 +310,9 @@ class SelectorSimulationTest {
         private void subscribe(Wish wish) {
             String name = name(wish);
             open.putIfAbsent(name, new TreeSet<>());
-            SubscriptionSpec spec = new SubscriptionSpec(name, wish.filter, !name.isEmpty()).withWhere(wish.where);
+            SubscriptionSpec spec = new SubscriptionSpec(name, wish.filter, !name.isEmpty())
+                    .withWhere(wish.where)
+                    .withPriority(consumerPriorities ? random.nextInt(3) - 1 : 0);
             takers.put(clients.subscribe(QUEUE, 1 + random.nextInt(5), spec), wish);
         }
 

@@ -3,10 +3,12 @@ package io.sluice.queuegroups.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.SubscriptionMode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.Clients.Taker;
 import io.sluice.queuegroups.machine.context.MachineLimits;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +31,73 @@ class StickyKeysTest {
                 QueueOptions.DEFAULT.with(
                         Map.of("form", form, "orderByKey", true, "orderBy", "header:id", "stickyKeys", true)));
         spec = spec.withName(form.equals("work") ? "" : "shared");
+    }
+
+    private void defineBalanced(String form, int version) {
+        h.apply(new RaiseVersionCommand(version).forShard());
+        boolean work = form.equals("work");
+        Map<String, Object> keys = work ? Map.of("stickyKeys", true, "balanceKeys", true) : Map.of();
+        h.queue(
+                QUEUE,
+                QueueOptions.DEFAULT
+                        .with(Map.of("form", form, "orderByKey", true, "orderBy", "header:id"))
+                        .with(keys));
+        spec = work ? spec : spec.withName("shared").withMode(SubscriptionMode.KEYED);
+    }
+
+    /** Sends a message for each of 12 keys, and returns the numbers of the keys that each consumer gets. */
+    private List<List<Long>> round(Taker... takers) {
+        long firstId = nextId;
+        send(IntStream.range(0, 12).mapToObj(key -> "k" + key).toArray(String[]::new));
+        TestSelectorScanner.settle(clients);
+        List<List<Long>> keys = Stream.of(takers)
+                .map(taker ->
+                        taker.ids().stream().map(id -> id - firstId).sorted().toList())
+                .toList();
+        Stream.of(takers).forEach(Taker::ackAll);
+        return keys;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"work,''", "topic,''", "work,id <> 'x'"})
+    void aNewConsumerGetsItsShareOfTheKeysAndNoOtherKeyMoves(String form, String where) {
+        defineBalanced(form, 7);
+        Taker first = subscribe(20, where);
+        round(first);
+        Taker second = subscribe(20, where);
+        List<List<Long>> two = round(first, second);
+        assertThat(two).allMatch(keys -> keys.size() == 6);
+        h.restart();
+        Taker third = subscribe(20, where);
+        List<List<Long>> three = round(first, second, third);
+        assertThat(three).allMatch(keys -> keys.size() == 4);
+        assertThat(three.get(0)).isSubsetOf(two.get(0));
+        assertThat(three.get(1)).isSubsetOf(two.get(1));
+        assertThat(round(first, second, third)).isEqualTo(three);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"work,''", "topic,''", "work,id <> 'x'"})
+    void aBusyKeyMovesOnceItsEarlierMessagesAreSettled(String form, String where) {
+        defineBalanced(form, 7);
+        Taker first = subscribe(20, where);
+        send("a", "b");
+        expect(first, 1L, 2L);
+        Taker second = subscribe(20, where);
+        send("a", "b", "b");
+        h.restart();
+        expect(first, 1L, 2L, 3L);
+        expect(second);
+        first.fail(2);
+        expect(second, 2L, 4L, 5L);
+    }
+
+    @Test
+    void beforeFormat7TheModeKeyedMovesNoKey() {
+        defineBalanced("topic", 6);
+        Taker first = subscribe(20, "");
+        round(first);
+        assertThat(round(first, subscribe(20, "")).get(1)).isEmpty();
     }
 
     private Taker subscribe(int prefetch, String where) {

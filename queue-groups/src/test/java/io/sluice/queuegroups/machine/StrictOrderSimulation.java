@@ -65,6 +65,7 @@ final class StrictOrderSimulation {
     private final Random random;
     private final Clients clients;
     private final SubscriptionMode mode;
+    private final boolean hasPriorities;
     private final Clients.Taker deadLetters;
     /** The consumers that the shard has, by sender. */
     private final TreeMap<Long, Reader> readers = new TreeMap<>();
@@ -84,9 +85,12 @@ final class StrictOrderSimulation {
 
         long sender;
         int epoch;
+        int demotions;
         long frames;
         long lastTag;
         boolean attached = true;
+        boolean stopped;
+        boolean timedOut;
         ConsumerRole role = ConsumerRole.NONE;
 
         int node() {
@@ -100,6 +104,7 @@ final class StrictOrderSimulation {
 
     private StrictOrderSimulation(long seed, SubscriptionMode mode) {
         this.mode = mode;
+        hasPriorities = seed % 5 < 2;
         random = new Random(seed);
         h = new Harness(seed % 3 == 0 ? FEW_RUNS : MachineLimits.DEFAULT);
         replica = new ShardMachine(h.limits);
@@ -166,7 +171,10 @@ final class StrictOrderSimulation {
             case 2 -> leave(reader, new DetachConsumerCommand(0, Long.MAX_VALUE, random.nextBoolean()));
             case 3 -> detach(reader, from(reader, new DetachConsumerCommand(GRACE_MS, Long.MAX_VALUE)));
             case 4 -> detach(reader, new GatewayLostCommand(reader.node(), 1, GRACE_MS).forShard());
-            case 5 -> apply(from(reader, new SetPrefetchCommand(0, 1, 1, true)));
+            case 5 -> {
+                reader.stopped = true;
+                apply(from(reader, new SetPrefetchCommand(0, 1, 1, true)));
+            }
             case 6 -> apply(from(reader, new SetPrefetchCommand(random.nextInt(8), 1 << 20)));
             default -> settle(reader);
         }
@@ -191,7 +199,9 @@ final class StrictOrderSimulation {
             Reader reader = new Reader();
             reader.sender = nextSender++;
             readers.put(reader.sender, reader);
-            SubscriptionSpec spec = new SubscriptionSpec("s", "", true).withMode(mode);
+            SubscriptionSpec spec = new SubscriptionSpec("s", "", true)
+                    .withMode(mode)
+                    .withPriority(hasPriorities ? random.nextInt(3) - 1 : 0);
             apply(from(reader, new SubscribeCommand(QUEUE, random.nextInt(8), 1 << 20, spec, "key")));
         }
     }
@@ -207,11 +217,13 @@ final class StrictOrderSimulation {
     }
 
     private void resume(Reader reader) {
+        reader.timedOut = false;
         Payload attach = new AttachConsumerCommand(reader.origin(), reader.sender, reader.lastTag);
         readers.remove(reader.sender);
         reader.sender = nextSender++;
         reader.attached = true;
         reader.frames = 0;
+        reader.demotions = 0;
         readers.put(reader.sender, reader);
         apply(from(reader, attach));
     }
@@ -229,13 +241,20 @@ final class StrictOrderSimulation {
             case 3 -> settle(reader, new Settlement(Outcome.RELEASE, 0, first, last));
             case 4 -> settle(reader, new Settlement(Outcome.RELEASE, ReturnReason.UNSENT, 0, first, reader.lastTag));
             case 5 -> settle(reader, new Settlement(Outcome.DISCARD, 0, first, last));
-            case 6 -> {
-                reader.out.remove(first);
-                apply(from(reader, new TimeOutCommand(reader.epoch, first, false, random.nextBoolean())));
-            }
+            case 6 -> timeOut(reader, first, random.nextBoolean());
             case 7, 8 -> settle(reader, Harness.ack(1, last));
             default -> settle(reader, Harness.ack(first, last));
         }
+    }
+
+    /** A consumer loses all its messages at its second timeout, or if another one can take over. */
+    private void timeOut(Reader reader, long tag, boolean again) {
+        reader.timedOut = true;
+        reader.out.remove(tag);
+        if (again || readers.values().stream().anyMatch(each -> each.attached && !each.stopped && !each.timedOut)) {
+            reader.out.clear();
+        }
+        apply(from(reader, new TimeOutCommand(reader.epoch, tag, false, again)));
     }
 
     /** A discarded message counts as settled only when the dead-letter queue has it. */
@@ -245,6 +264,7 @@ final class StrictOrderSimulation {
             range.values().forEach(unsettled::remove);
         }
         range.clear();
+        reader.timedOut = false;
         apply(from(reader, new SettleCommand(reader.epoch, ++reader.frames, 1, List.of(settlement))));
     }
 
@@ -293,8 +313,12 @@ final class StrictOrderSimulation {
                 readers.get(subscribed.sender()).epoch = subscribed.epoch();
                 readers.get(subscribed.sender()).role = subscribed.role();
             } else if (effect instanceof ShardEvent.RoleChanged changed) {
-                assertThat(changed.role()).isGreaterThan(readers.get(changed.sender()).role);
-                readers.get(changed.sender()).role = changed.role();
+                Reader reader = readers.get(changed.sender());
+                assertThat(changed.demotions() > reader.demotions
+                                || changed.role().compareTo(reader.role) > 0)
+                        .isTrue();
+                reader.role = changed.role();
+                reader.demotions = changed.demotions();
             } else if (effect instanceof ShardEvent.ConsumerClosed closed) {
                 readers.remove(closed.sender());
             } else if (effect instanceof Effect.Deliver deliver && deliver.queueId() == QUEUE) {

@@ -15,30 +15,42 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Layout 1: {@code u32 epoch, u64 lastFrame, u32 frames, u32 count}, then for each settlement
  * {@code u8 outcome, u64 delayMs, u64 firstTag, u64 lastTag}. In layout 5, with the flag {@link #PART}, a list of
- * {@link ClientTags} follows. The field {@code delayMs} also holds the {@link ReturnReason}.
+ * {@link ClientTags} follows. The field {@code delayMs} also holds the {@link ReturnReason}. In layout 7, two flags
+ * hold the {@link TimeoutState}.
  *
  * @param lastFrame the number of the last frame in this command
- * @param frames the number of frames in this command, at least 1
+ * @param frames the number of frames in this command. With 0, the command only reports its {@code timeoutState},
+ *     which applies if {@code lastFrame} is the last applied frame
  * @param sent the tags under which the gateway sent messages to the client. If it is not null, the consumer is a part
  *     of a merged consumer from now on (see {@link SubscribeCommand#part}). An empty list also reports that the client
  *     has made progress, in whichever partition
+ * @param timeoutState the consumer's state after these frames
  */
 public record SettleCommand(
         int epoch,
         long lastFrame,
         int frames,
         List<Settlement> settlements,
-        @Nullable List<ClientTags> sent) implements Payload {
+        @Nullable List<ClientTags> sent,
+        TimeoutState timeoutState)
+        implements Payload {
     public static final int PART = 2;
 
     /** The minimum time between two reports that the client of a merged consumer has made progress. */
     public static final long PROGRESS_INTERVAL_MS = 20_000;
 
+    private static final int RESPONSIVE = 4;
+    private static final int SILENT = 8;
     private static final int HEAD_BYTES = 20;
     private static final int SETTLEMENT_BYTES = 25;
 
     public SettleCommand(int epoch, long lastFrame, int frames, List<Settlement> settlements) {
         this(epoch, lastFrame, frames, settlements, null);
+    }
+
+    public SettleCommand(
+            int epoch, long lastFrame, int frames, List<Settlement> settlements, @Nullable List<ClientTags> sent) {
+        this(epoch, lastFrame, frames, settlements, sent, TimeoutState.NONE);
     }
 
     /**
@@ -117,12 +129,20 @@ public record SettleCommand(
 
     @Override
     public int layout() {
+        if (timeoutState != TimeoutState.NONE) {
+            return FormatFeature.TIMED_OUT_CONSUMERS.since();
+        }
         return sent == null ? 1 : FormatFeature.MERGED_CONSUMERS.since();
     }
 
     @Override
     public int flags() {
-        return sent == null ? 0 : PART;
+        int stateFlag = switch (timeoutState) {
+            case NONE -> 0;
+            case RESPONSIVE -> RESPONSIVE;
+            case SILENT -> SILENT;
+        };
+        return (sent == null ? 0 : PART) | stateFlag;
     }
 
     @Override
@@ -146,7 +166,10 @@ public record SettleCommand(
             settlements.add(Settlement.read(in));
         }
         List<ClientTags> sent = (in.flags() & PART) == 0 ? null : ClientTagLists.read(in);
-        return in.endWith(new SettleCommand(epoch, lastFrame, frames, settlements, sent));
+        TimeoutState state = (in.flags() & SILENT) != 0
+                ? TimeoutState.SILENT
+                : (in.flags() & RESPONSIVE) != 0 ? TimeoutState.RESPONSIVE : TimeoutState.NONE;
+        return in.endWith(new SettleCommand(epoch, lastFrame, frames, settlements, sent, state));
     }
 
     /**

@@ -24,8 +24,8 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
      *
      * @param tag the tag of the message's lease
      * @param position the message's position in its queue, by which the machine finds it after the lease has expired
-     * @param delayMs with {@code REQUEUE}, the delay, or -1 for the queue's back-off. With {@code EXTEND} and
-     *     {@code KEEP}, the time from now until the lease ends. It is always -1 if there is a reason
+     * @param delayMs with {@code REQUEUE}, the delay, or -1 for the queue's back-off. With an action that has no
+     *     outcome, the time from now until the lease ends. It is always -1 if there is a reason
      */
     public record Settlement(
             long queueId,
@@ -64,7 +64,12 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
         /** The message stays leased to the client, and the lease gets the new end. */
         EXTEND(null),
         /** Like {@link #EXTEND}, but it never shortens a lease, and never renews an expired one. From layout 6 on. */
-        KEEP(null);
+        KEEP(null),
+        /**
+         * Like {@link #EXTEND}, but the lease ends no later than the queue's ack timeout after the delivery, and an
+         * expired one stays expired. From layout 7 on.
+         */
+        RENEW(null);
 
         private static final Action[] ALL = values();
 
@@ -95,9 +100,14 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
 
     @Override
     public int layout() {
-        return settlements.stream().anyMatch(each -> each.action() == Action.KEEP)
-                ? FormatFeature.KEPT_LEASES.since()
-                : 1;
+        if (has(Action.RENEW)) {
+            return FormatFeature.TIMED_PULLS.since();
+        }
+        return has(Action.KEEP) ? FormatFeature.KEPT_LEASES.since() : 1;
+    }
+
+    private boolean has(Action action) {
+        return settlements.stream().anyMatch(each -> each.action() == action);
     }
 
     @Override

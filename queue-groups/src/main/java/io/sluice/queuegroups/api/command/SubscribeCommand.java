@@ -12,7 +12,8 @@ import io.sluice.queuegroups.api.CommandType;
  *
  * <p>Layout 1: {@code u64 queueId, u32 prefetchCount, u64 prefetchBytes, string subscription, string filter, u8 flags,
  * string keyName}. Layout 3, with the flag {@link #OPTIONS}: {@code string options} precedes {@code keyName}. Layout 4
- * adds the flag {@link #UNRESUMABLE}, and layout 5 the flag {@link #PART}. The option {@code mode} needs layout 6.
+ * adds the flag {@link #UNRESUMABLE}, and layout 5 the flag {@link #PART}. The option {@code mode} needs layout 6,
+ * and {@code priority} and {@code memberId} need layout 7.
  *
  * @param subscription the subscription that the consumer joins, and may share with other consumers
  * @param keyName the name of the API key with which the client logged in
@@ -62,6 +63,9 @@ public record SubscribeCommand(
 
     @Override
     public int layout() {
+        if (!subscription.rank().isDefault()) {
+            return FormatFeature.CONSUMER_PRIORITIES.since();
+        }
         if (subscription.mode() != SubscriptionMode.DEFAULT) {
             return FormatFeature.SUBSCRIPTION_MODES.since();
         }

@@ -27,6 +27,12 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
     /** The prefix of a staged entry. A producer id, a colon and the name of the offset's entry follow it. */
     private static final String STAGED_PREFIX = "x:";
 
+    /**
+     * The prefix of a <em>subscription</em>, which records that members have read a stream with {@code keepUnacked}.
+     * The stream's name follows it, and the value is its {@link CommittedOffset#topicId}. From format version 7 on.
+     */
+    private static final String SUBSCRIPTION_PREFIX = "s:";
+
     /** Returns whether the session states under this API key name are consumer groups. */
     public static boolean isCoordinator(String keyName) {
         return keyName.equals(ConsumerGroupEntries.KEY_NAME);
@@ -68,6 +74,11 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
         return name.startsWith(ConsumerGroupEntries.OFFSET_PREFIX);
     }
 
+    /** Returns the queue in a {@link CommittedOffset#name}. */
+    public static String queueOf(String offsetName) {
+        return offsetName.substring(ConsumerGroupEntries.OFFSET_PREFIX.length(), offsetName.lastIndexOf(':'));
+    }
+
     public List<CommittedOffset> offsets() {
         return ConsumerGroupEntries.offsets(entries);
     }
@@ -105,6 +116,37 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
             }
         });
         return change;
+    }
+
+    /** Returns the offsets that open transactions will commit. */
+    public List<CommittedOffset> stagedOffsets() {
+        return entriesWithPrefix(STAGED_PREFIX).entrySet().stream()
+                .map(entry -> CommittedOffset.of(unstagedName(entry.getKey()), entry.getValue()))
+                .toList();
+    }
+
+    /** Returns the topic id of each subscription, by the name of its stream. */
+    public Map<String, Long> subscriptions() {
+        Map<String, Long> topicIds = new TreeMap<>();
+        entriesWithPrefix(SUBSCRIPTION_PREFIX)
+                .forEach((name, value) ->
+                        topicIds.put(name.substring(SUBSCRIPTION_PREFIX.length()), Long.parseLong(value)));
+        return topicIds;
+    }
+
+    public boolean subscribes(String queue, long topicId) {
+        return Long.toString(topicId).equals(entries.get(SUBSCRIPTION_PREFIX + queue));
+    }
+
+    /** Returns the change that stores a subscription. */
+    public static Map<String, String> subscribing(String queue, long topicId) {
+        return Map.of(SUBSCRIPTION_PREFIX + queue, Long.toString(topicId));
+    }
+
+    /** Returns the change that removes the subscription to a stream. It is empty if there is no such subscription. */
+    public Map<String, String> unsubscribing(String queue) {
+        String name = SUBSCRIPTION_PREFIX + queue;
+        return entries.containsKey(name) ? Map.of(name, "") : Map.of();
     }
 
     public static boolean isStaged(String name) {
@@ -214,6 +256,7 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
      */
     public Map<String, String> deletion(Stream<String> pending) {
         Map<String, String> change = removal(ConsumerGroupEntries.OFFSET_PREFIX, pending);
+        change.putAll(removal(SUBSCRIPTION_PREFIX, Stream.of()));
         change.put(ConsumerGroupEntries.HEAD, "");
         return change;
     }

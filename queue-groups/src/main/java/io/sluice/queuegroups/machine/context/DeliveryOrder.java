@@ -1,12 +1,14 @@
 package io.sluice.queuegroups.machine.context;
 
 import io.sluice.protocol.ConsumerMode;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.SubscriptionMode;
 import io.sluice.queuegroups.machine.store.Run;
 
 /**
  * The rules by which one subscription divides and orders its messages. A mode of its own replaces the queue's options
- * {@code consumerMode}, {@code orderByKey} and {@code stickyKeys} (ADR 0278). Immutable.
+ * {@code consumerMode}, {@code orderByKey}, {@code stickyKeys} and {@code balanceKeys} (ADR 0278). Immutable.
  */
 public record DeliveryOrder(QueueDefinition queue, SubscriptionMode mode) {
     private boolean followsQueue() {
@@ -34,6 +36,12 @@ public record DeliveryOrder(QueueDefinition queue, SubscriptionMode mode) {
 
     public boolean hasStickyKeys() {
         return followsQueue() ? queue.hasStickyKeys() : mode == SubscriptionMode.KEYED;
+    }
+
+    /** Returns whether a new consumer gets a share of the other consumers' sticky keys. */
+    public boolean balancesKeys(ShardContext shard) {
+        return (followsQueue() ? queue.options().get(QueueOption.BALANCE_KEYS) : mode == SubscriptionMode.KEYED)
+                && shard.has(FormatFeature.BALANCED_KEYS);
     }
 
     /** Returns whether the subscription orders by key, and may have runs that do not record their keys. */

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PauseWorkCommand;
+import io.sluice.queuegroups.api.command.SetFloorsCommand;
 import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -93,8 +94,7 @@ final class CommandHandlers {
             case SET_MODE -> queueCommands.setMode(command);
             case COPY_SUBSCRIPTION -> queueCommands.copySubscription(command);
             case SEEK -> queueCommands.seek(command);
-            case TRUNCATE -> queueCommands.truncate(command);
-            case DROP -> queueCommands.drop(command);
+            case TRUNCATE, DROP, SET_FLOORS -> applyToStream(command);
             case SCREEN -> subscribers.applySelectorScan(command);
             case FAN_OUT -> queues.scheduler().touchUnfinished();
             case PICK_MESSAGES -> queueCommands.pick(command);
@@ -110,6 +110,14 @@ final class CommandHandlers {
             case FORWARDED -> applyForwarded(ForwardedCommand.read(command.payload()));
             case SORT_LANES, PAUSE_WORK, INDEX_PAGE, RELOCATE -> maintainBacklog(command, area, firstOrdinal);
             default -> throw new MalformedCommandException(command.type() + " is not for a group");
+        }
+    }
+
+    private void applyToStream(CommandReader command) {
+        switch (command.type()) {
+            case TRUNCATE -> queueCommands.truncate(command);
+            case DROP -> queueCommands.drop(command);
+            default -> queueCommands.setFloors(SetFloorsCommand.read(command.payload()));
         }
     }
 

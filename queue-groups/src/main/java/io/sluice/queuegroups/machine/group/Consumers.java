@@ -287,6 +287,11 @@ public final class Consumers {
             emit.accept(client, unknownConsumer(ask.sender(), ask.epoch()));
         } else if (subscriber.epoch() == ask.epoch()) {
             subscription(subscriber).consumers().announceRole(subscriber, emit);
+            if (subscriber.timedOut()) {
+                // The gateway's report of the recovery may have been lost.
+                long tag = ShardEvent.AckOverdue.TIMED_OUT;
+                emit.accept(client, new ShardEvent.AckOverdue(ask.sender(), ask.epoch(), tag, /* timeoutMs= */ 0));
+            }
             if (ask.afterTag() != ConsumerAsk.NO_TAG) {
                 subscription(subscriber).consumers().resend(subscriber, ask, emit);
                 emit.accept(client, subscriber.state());

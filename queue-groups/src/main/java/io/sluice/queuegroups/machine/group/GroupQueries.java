@@ -8,6 +8,8 @@ import io.sluice.queuegroups.api.IdleQueues;
 import io.sluice.queuegroups.api.LinkCursor;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MatchSurvey;
+import io.sluice.queuegroups.api.NeededFloors;
+import io.sluice.queuegroups.api.PlacedFloors;
 import io.sluice.queuegroups.api.PolicyPage;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -285,6 +287,20 @@ public final class GroupQueries {
     public ConsumerGroupPage consumerGroups(ConsumerGroupPage.Query query) {
         GroupMachine group = groups.find(query.groupId());
         return group == null ? ConsumerGroupPage.EMPTY : ConsumerGroupPages.of(group, query);
+    }
+
+    /** Returns null unless the group is in service in this shard, because an empty page would release all floors. */
+    public @Nullable NeededFloors neededFloors(NeededFloors.Query query, long nowMs) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null || group.deleted() || group.isStopped()
+                ? null
+                : new FloorQueries(query).needed(group.sessionStates(), nowMs);
+    }
+
+    /** Returns null if the group is not in this shard. */
+    public @Nullable PlacedFloors placedFloors(PlacedFloors.Query query) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null || group.deleted() ? null : FloorQueries.placed(group.queues(), query);
     }
 
     /**

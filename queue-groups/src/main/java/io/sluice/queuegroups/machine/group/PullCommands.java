@@ -144,8 +144,8 @@ final class PullCommands {
 
     /**
      * Applies one settlement, or extends its lease. Returns whether the message was still checked out under this
-     * receipt, or could be settled late; see {@link Pulls#settleLate}. {@link Action#KEEP} succeeds only while the
-     * message is checked out.
+     * receipt, or could be settled late; see {@link Pulls#settleLate}. {@link Action#KEEP} and {@link Action#RENEW}
+     * succeed only while the message is checked out.
      */
     private boolean settle(Settlement settlement) {
         Queue queue = queues.find(settlement.queueId());
@@ -153,8 +153,10 @@ final class PullCommands {
         if (queue == null || pulls == null) {
             return false;
         }
-        if (settlement.action() == Action.KEEP) {
-            boolean extended = pulls.extendAtLeast(settlement.tag(), settlement.delayMs());
+        if (settlement.action() == Action.KEEP || settlement.action() == Action.RENEW) {
+            boolean extended = settlement.action() == Action.KEEP
+                    ? pulls.extendAtLeast(settlement.tag(), settlement.delayMs())
+                    : pulls.renew(settlement.tag(), settlement.delayMs());
             queues.scheduler().touch(queue, pulls.subscription());
             return extended;
         }

@@ -23,6 +23,7 @@ import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
+import io.sluice.queuegroups.api.command.SetFloorsCommand;
 import io.sluice.queuegroups.api.command.SetModeCommand;
 import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
@@ -88,6 +89,16 @@ final class QueueCommands {
             queues.scheduler().touch(stream);
         } else {
             refuse(command, "the stream was deleted, or has another queue type now");
+        }
+    }
+
+    void setFloors(SetFloorsCommand command) {
+        for (SetFloorsCommand.Item item : command.items()) {
+            if (queues.find(item.queueId()) instanceof TopicQueue stream
+                    && stream.definition().isStream()) {
+                stream.changeStream(list -> list.extras.placeFloor(item.floor(), command.readMs(), command.complete()));
+                queues.scheduler().touch(stream);
+            }
         }
     }
 

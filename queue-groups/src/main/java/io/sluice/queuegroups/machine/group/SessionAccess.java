@@ -62,8 +62,8 @@ record SessionAccess(
     @Nullable
     Subscription join(Queue queue, long origin, SubscribeCommand subscribe, BiConsumer<ErrorCode, String> refuse) {
         ClientKey client = new ClientKey(origin, subscribe.subscription().presence());
-        SubscriptionSpec spec =
-                queue.definition().resolve(subscribe.subscription().withPresence(0));
+        SubscriptionSpec spec = queue.definition()
+                .resolve(subscribe.subscription().withPresence(0).withoutRank());
         long queueId = subscribe.queueId();
         NamedSubscriptions topic = queue.namedSubscriptions();
         String lock = lockReason(queue, client);

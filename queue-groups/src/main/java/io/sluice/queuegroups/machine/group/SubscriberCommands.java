@@ -1,11 +1,11 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.ConsumerRank;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.Nack;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -19,6 +19,7 @@ import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.TimeOutCommand;
+import io.sluice.queuegroups.api.command.TimeoutState;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -28,6 +29,7 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.subscription.Subscriber;
 import io.sluice.queuegroups.machine.subscription.Subscription;
+import io.sluice.queuegroups.machine.subscription.TimedOutConsumers;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntSupplier;
@@ -35,11 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the commands of a group's consumers, as opposed to its pull receives, and responds to them. */
 final class SubscriberCommands {
-    /**
-     * After this many deliveries, a timeout always counts as a failure. If all consumers hang, the message must still
-     * become a dead letter eventually.
-     */
-    private static final int MAX_EXCUSED_DELIVERIES = 10;
+    private static final String DISPLACED = "this exclusive consumer missed an ack timeout, and another consumer has"
+            + " taken its place: settle messages sooner, or raise the queue's ackTimeoutMs";
 
     /** Looking at this many unsettled runs counts as one touched run in the work of a command. */
     private static final int RUNS_PER_TOUCHED_RUN = 32;
@@ -64,7 +63,7 @@ final class SubscriberCommands {
     }
 
     /**
-     * Applies a SUBSCRIBE. If the consumer already exists, it retains its epoch, subscription and selector, takes the
+     * Applies a SUBSCRIBE. If the consumer already exists, it retains its epoch, subscription and options, takes the
      * command's prefetch, and gets the response again. A subscription may lose its other consumers; see
      * {@link #removeOthers}.
      *
@@ -78,8 +77,9 @@ final class SubscriberCommands {
         if (subscription == null) {
             return;
         }
+        ConsumerRank rank = subscribe.subscription().rank();
         Subscriber subscriber =
-                existing == null ? subscription.consumers().newSubscriber(client, epochs.getAsInt()) : existing;
+                existing == null ? subscription.consumers().newSubscriber(client, epochs.getAsInt(), rank) : existing;
         if (existing == null && subscribe.subscription().exclusive()) {
             subscriber.markExclusive();
         }
@@ -94,7 +94,12 @@ final class SubscriberCommands {
             subscriber.becomePart();
         }
         subscriber.setPrefetch(subscribe.prefetchCount(), subscribe.prefetchBytes());
+        Subscriber displaced = existing == null ? subscription.consumers().displaceable() : null;
         consumers.add(subscription, subscriber);
+        if (displaced != null) {
+            consumers.remove(displaced);
+            subscription.announceClosed(displaced, ErrorCode.ALREADY_EXISTS, DISPLACED);
+        }
         context.emit(client, subscription.consumers().subscribedEvent(subscriber, lowestUnackedOffset(subscriber)));
         if (consumers.queue(subscriber).definition().partitions() > 1
                 && Partitions.isUnnamed(subscribe.subscription().name())) {
@@ -254,7 +259,7 @@ final class SubscriberCommands {
 
     /**
      * Applies a SETTLE. It contains <em>frames</em>, which are the client's ACKs and NACKs, numbered from 1 in each
-     * epoch. A command without a new frame only gets the response again, and one after a gap is refused.
+     * epoch. A command without a new frame settles nothing, and one after a gap is refused.
      */
     void settle(CommandReader command) {
         SettleCommand settle = SettleCommand.read(command.payload());
@@ -277,9 +282,19 @@ final class SubscriberCommands {
             if (settle.sent() != null) {
                 consumers.subscription(subscriber).consumers().recordClientTags(subscriber, settle.sent());
             }
+            setTimeoutState(subscriber, settle.timeoutState());
+        } else if (settle.frames() == 0 && settle.lastFrame() == subscriber.settledFrames()) {
+            setTimeoutState(subscriber, settle.timeoutState());
         }
         ClientKey client = ClientKey.of(command);
         context.emit(client, new Effect.Settled(client.sender(), settle.epoch(), subscriber.settledFrames(), acked));
+    }
+
+    private void setTimeoutState(Subscriber subscriber, TimeoutState state) {
+        if (state != TimeoutState.NONE || subscriber.timedOut()) {
+            consumers.subscription(subscriber).consumers().timedOut().setState(subscriber, state);
+            consumers.touch(subscriber);
+        }
     }
 
     /**
@@ -291,7 +306,8 @@ final class SubscriberCommands {
         long acked = 0;
         for (Settlement s : settlements) {
             if (s.reason().isTimeout() && context.shard().has(FormatFeature.GATEWAY_ACK_TIMEOUTS)) {
-                requeueTimedOut(subscriber, s.firstTag(), s.reason() == ReturnReason.TIMED_OUT_AGAIN);
+                boolean again = s.reason() == ReturnReason.TIMED_OUT_AGAIN;
+                subscription.consumers().timedOut().requeueLate(subscriber, s.firstTag(), again);
                 continue;
             }
             long lastTag = s.reason() == ReturnReason.UNSENT && context.shard().has(FormatFeature.PARTITIONS)
@@ -315,36 +331,17 @@ final class SubscriberCommands {
             return;
         }
         Subscription subscription = consumers.subscription(subscriber);
-        long requeuedCount = requeueTimedOut(subscriber, timeOut.tag(), timeOut.again());
+        TimedOutConsumers timedOut = subscription.consumers().timedOut();
+        long requeuedCount = timedOut.requeueLate(subscriber, timeOut.tag(), timeOut.again());
+        if (requeuedCount > 0) {
+            requeuedCount += timedOut.setState(subscriber, TimeoutState.SILENT);
+        }
         if (requeuedCount > 1 && timeOut.mayClose()) {
             consumers.remove(subscriber);
             subscription.announceClosed(subscriber, ErrorCode.UNAVAILABLE, TimeOutCommand.CLOSED);
         } else {
             consumers.touch(subscriber);
         }
-    }
-
-    /**
-     * Requeues a message whose ack timeout has passed, and moves its consumer behind the other ready consumers.
-     *
-     * @param again whether the client has settled nothing since its previous timeout, and so may be hung. If so, the
-     *     timeout does not count as a failure, provided that the subscription has another consumer and the message is
-     *     within {@link #MAX_EXCUSED_DELIVERIES}
-     * @return the number of requeued messages, which includes later messages with the same message key; 0 if the tag is
-     *     no longer checked out
-     */
-    private long requeueTimedOut(Subscriber subscriber, long tag, boolean again) {
-        Subscription subscription = consumers.subscription(subscriber);
-        int deliveryCount = subscriber.deliveriesOf(tag);
-        if (deliveryCount == 0) {
-            return 0;
-        }
-        boolean excused = again && subscription.consumerCount() > 1 && deliveryCount <= MAX_EXCUSED_DELIVERIES;
-        subscription.consumers().unmarkReady(subscriber);
-        Outcome outcome = excused ? Outcome.RELEASE : Outcome.REQUEUE;
-        long count = subscription.settle(subscriber, new Settlement(outcome, Nack.QUEUE_BACKOFF, tag, tag));
-        subscription.consumers().update(subscriber);
-        return count;
     }
 
     /**

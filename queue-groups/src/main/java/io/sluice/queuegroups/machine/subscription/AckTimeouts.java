@@ -42,8 +42,15 @@ final class AckTimeouts {
         this.timeoutMs = totals.definition().ackTimeoutMs();
     }
 
-    /** Applies a changed ack timeout of the queue. If the queue had none before, the timers start now. */
-    void applyDefinition(Iterable<Subscriber> subscribers) {
+    /**
+     * Applies a changed ack timeout of the queue. If the queue had none before, the timers start now.
+     *
+     * @param onRemoved runs if the queue had an ack timeout, and has none now
+     */
+    void applyDefinition(Iterable<Subscriber> subscribers, Runnable onRemoved) {
+        if (timeoutMs > 0 && totals.definition().ackTimeoutMs() == 0) {
+            onRemoved.run();
+        }
         timeoutMs = totals.definition().ackTimeoutMs();
         if (timeoutMs == 0) {
             timers.clear();

@@ -6,9 +6,13 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.store.ListCursor;
 import io.sluice.queuegroups.machine.store.MessageSource;
+import io.sluice.queuegroups.machine.store.ReadyRuns;
 import io.sluice.queuegroups.machine.store.Run;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>clients with a selector, by {@link SelectiveDelivery};
  *   <li>pull receives, each of which gets one response, after which its client must ask again;
  *   <li>consumers that can take a suspect, by {@link SuspectDelivery};
- *   <li>all ready consumers, round robin, each for one <em>slice</em> of messages at a time.
+ *   <li>all ready consumers, by priority and then round robin, each for one <em>slice</em> of messages at a time.
  * </ol>
+ *
+ * <p>If consumers have priorities, those with a selector are served in the last stage; see {@link #serveByPriority}.
  *
  * <p>Requeued messages go before <em>fresh</em> ones, which come from the {@link MessageSource} and were never
  * delivered. In a queue with lanes, that holds within each lane. Expired messages are dropped, or go to the queue's
@@ -41,13 +47,17 @@ final class DispatchRound {
      */
     private static final int LOOKAHEAD = 256;
 
+    /** How many consumers one dispatch checks for their share at the limit of unsettled runs. */
+    private static final int MAX_SHARE_VISITS = 64;
+
     private final Dispatcher dispatcher;
+    private final SubscriptionParts parts;
     private final GroupContext context;
     private final QueueTotals totals;
     private final RedeliveryQueue redeliveries;
     private final CheckedOutMessages checkedOut;
     private final ReturnedMessages returnedMessages;
-    private final ArrayDeque<Subscriber> readyConsumers;
+    private final ReadyConsumers readyConsumers;
     private final SuspectDelivery suspects;
     private final UnsettledRunLimit runLimit;
     private final SelectorFilter selectorFilter;
@@ -61,6 +71,9 @@ final class DispatchRound {
     /** The requeued run that {@link #advanceToNext} chose; null if the source's first run goes next. */
     private @Nullable WaitingRun nextRequeued;
 
+    /** The scans that the consumers being served must wait for; null unless {@link #serveByPriority} runs. */
+    private @Nullable PendingScans higherScans;
+
     private int stepsLeft;
     /** Whether work is left for a tick. It starts with the result of the previous round. */
     private boolean pending;
@@ -73,6 +86,7 @@ final class DispatchRound {
             int steps,
             boolean skipsSource) {
         this.dispatcher = dispatcher;
+        this.parts = parts;
         this.context = parts.context();
         this.totals = parts.totals();
         this.redeliveries = parts.redeliveries();
@@ -137,28 +151,98 @@ final class DispatchRound {
         if (pending || paused) {
             return;
         }
+        boolean ranked = dispatcher.ranksSelectors();
         if (selectorFilter.hasDemand()) {
-            stepsLeft = Math.max(
-                    0, selectorFilter.serve(source, runLimit, pulls, dispatcher::deliversOneAtATime, stepsLeft));
+            int left = selectorFilter.serve(source, runLimit, pulls, dispatcher::deliversOneAtATime, stepsLeft, ranked);
+            stepsLeft = Math.max(0, left);
             pending = stepsLeft == 0;
         }
         if (pulls != null) {
             servePulls(pulls);
         }
         suspects.serve();
-        while (!readyConsumers.isEmpty() && advanceToNext(readyConsumers.getFirst())) {
-            Subscriber subscriber = readyConsumers.removeFirst();
-            subscriber.ready = false;
-            if (subscriber.hasCredit()) {
-                serve(subscriber, sliceSize());
-                dispatcher.markReady(subscriber);
-            }
+        if (ranked) {
+            serveByPriority();
+        }
+        serveConsumers(Integer.MIN_VALUE);
+        if (!readyConsumers.isEmpty() && !source.isEmpty() && runLimit.isReached() && runLimit.servesShares()) {
+            serveShares();
         }
         if (redeliveries.blocksSource()) {
             // In strict order, a suspect becomes deliverable only when the runs before it have left.
             suspects.serve();
         }
         pending |= skipsSource && dispatcher.hasDemand();
+    }
+
+    /**
+     * Serves the consumers that are below their share at the limit of unsettled runs, even behind one that is not.
+     * Later dispatches continue with further consumers.
+     */
+    private void serveShares() {
+        List<Subscriber> visited = new ArrayList<>();
+        while (!readyConsumers.isEmpty() && visited.size() < MAX_SHARE_VISITS) {
+            visited.add(readyConsumers.removeFirst());
+        }
+        for (Subscriber subscriber : visited) {
+            if (subscriber.hasCredit() && !runLimit.isReachedFor(subscriber)) {
+                serve(subscriber, MAX_SLICE);
+            }
+            dispatcher.markReady(subscriber);
+        }
+    }
+
+    /** Serves the consumers without a selector that have at least that priority. */
+    private void serveConsumers(long minPriority) {
+        while (!readyConsumers.isEmpty()
+                && readyConsumers.getFirst().priority() >= minPriority
+                && advanceToNext(readyConsumers.getFirst())) {
+            Subscriber subscriber = readyConsumers.removeFirst();
+            if (subscriber.hasCredit()) {
+                serve(subscriber, sliceSize(readyConsumers.countPeersOf(subscriber)));
+                dispatcher.markReady(subscriber);
+            }
+        }
+    }
+
+    /**
+     * Serves the consumers with selectors by descending priority, and between them the other consumers. At the same
+     * priority, those with a selector go first. A group that still has credit afterwards withholds its unscanned
+     * messages from all lower priorities.
+     */
+    private void serveByPriority() {
+        PendingScans scans = selectorFilter.newPendingScans((ReadyRuns) source);
+        higherScans = scans;
+        TreeMap<Integer, List<SelectorGroup>> unserved = new TreeMap<>();
+        selectorFilter.groups().forEach(group -> enqueue(group, unserved));
+        while (!unserved.isEmpty() && stepsLeft > 0) {
+            int priority = unserved.lastKey();
+            List<SelectorGroup> groups = unserved.pollLastEntry().getValue();
+            serveConsumers(priority + 1L);
+            var delivery = new SelectiveDelivery(parts, runLimit, dispatcher::deliversOneAtATime, stepsLeft);
+            delivery.restrictTo(priority, scans);
+            groups.forEach(group -> delivery.serve(group, (ReadyRuns) source));
+            stepsLeft = Math.max(0, selectorFilter.finish(delivery));
+            serveConsumers(priority);
+            for (SelectorGroup group : groups) {
+                Subscriber first = group.skipToFirstWithCredit();
+                if (first != null && first.priority() >= priority) {
+                    scans.add(group);
+                } else {
+                    enqueue(group, unserved);
+                }
+            }
+        }
+        pending |= stepsLeft == 0;
+    }
+
+    /** Adds the group under the highest priority of its consumers with credit, if it has any. */
+    private static void enqueue(SelectorGroup group, Map<Integer, List<SelectorGroup>> unserved) {
+        Subscriber first = group.skipToFirstWithCredit();
+        if (first != null) {
+            unserved.computeIfAbsent(first.priority(), priority -> new ArrayList<>())
+                    .add(group);
+        }
     }
 
     /**
@@ -222,14 +306,14 @@ final class DispatchRound {
     }
 
     /**
-     * Returns the size of the next slice: the available messages divided among the ready consumers, from 1 to
-     * {@link #MAX_SLICE}. There is no limit if no other consumer is ready.
+     * Returns the size of the next slice: the available messages divided among the ready consumers of one priority,
+     * from 1 to {@link #MAX_SLICE}. There is no limit if no other consumer of that priority is ready.
      */
-    private int sliceSize() {
-        if (readyConsumers.isEmpty()) {
+    private int sliceSize(int otherConsumers) {
+        if (otherConsumers == 0) {
             return Integer.MAX_VALUE;
         }
-        long share = (source.messages() + redeliveries.messages()) / (readyConsumers.size() + 1);
+        long share = (source.messages() + redeliveries.messages()) / (otherConsumers + 1);
         return (int) Math.max(1, Math.min(MAX_SLICE, share));
     }
 
@@ -263,6 +347,7 @@ final class DispatchRound {
     private @Nullable Run peekFresh() {
         Run next = skipsSource ? null : source.loadNext();
         Run run = next == null ? null : selectorFilter.advanceToScannedPrefix(next);
+        run = run == null || higherScans == null ? run : higherScans.allowedPrefix(run);
         return run == null || totals.keepsExpired() && totals.expired(run, context.nowMs())
                 ? null
                 : totals.order().apply(run, context.shard());
@@ -357,7 +442,7 @@ final class DispatchRound {
             }
             if (nextRequeued == null) {
                 Run run = peekFresh();
-                if (run == null || runLimit.isReached() || dispatcher.withholdsSource()) {
+                if (run == null || runLimit.blocks(run, subscriber) || dispatcher.withholdsSource()) {
                     nextRequeued = redeliveries.requeued().first();
                     if (nextRequeued == null) {
                         return false;
@@ -367,6 +452,9 @@ final class DispatchRound {
                 }
             }
             if (nextRequeued != null) {
+                if (higherScans != null && higherScans.withholds(nextRequeued)) {
+                    return false;
+                }
                 if (!returnedMessages.hadLastVisibilityTimeout(nextRequeued)) {
                     return true;
                 }

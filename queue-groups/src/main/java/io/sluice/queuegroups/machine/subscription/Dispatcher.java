@@ -9,7 +9,6 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.MessageSource;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Decides when a subscription delivers messages, and keeps the consumers that are ready for them. Each
  * {@link #dispatch} runs one {@link DispatchRound}, which assigns the messages.
  *
- * <p>Consumers with credit are served round robin. A client with a selector of its own is not among this class's ready
- * consumers; its {@link SelectorGroup} has it.
+ * <p>Consumers with credit are served by priority, and round robin within one. A client with a selector of its own is
+ * not among this class's ready consumers; its {@link SelectorGroup} has it.
  *
  * <p><em>Invariants:</em> every consumer that has credit and no selector is in {@link #readyConsumers}. After a
  * dispatch that is not {@linkplain #isPending pending}, the subscription is paused, or no message is deliverable, or no
  * consumer has credit and no pull receive waits. The source's messages are not deliverable while they await a selector
  * scan, at the {@linkplain #isAtRunLimit limit of unsettled runs}, or while {@link #withholdsSource}. They also
- * wait behind expired messages whose expiry is paused.
+ * wait behind expired messages whose expiry is paused. Any message waits for {@link PendingScans}.
  */
 public final class Dispatcher {
     /**
@@ -36,7 +35,7 @@ public final class Dispatcher {
 
     private final SubscriptionParts parts;
     /** The consumers without a selector that may have credit, in the order in which they are served. */
-    final ArrayDeque<Subscriber> readyConsumers = new ArrayDeque<>(2);
+    final ReadyConsumers readyConsumers = new ReadyConsumers();
 
     final SuspectDelivery suspects;
 
@@ -48,6 +47,10 @@ public final class Dispatcher {
 
     /** A live view of the consumers if the subscription keeps strict order; otherwise null. */
     private @Nullable Collection<Subscriber> strictConsumers;
+
+    /** The demoted consumer whose unacked messages the single active consumer must wait for, or null. */
+    @Nullable
+    Subscriber demoted;
 
     private boolean pending;
     /** Whether this subscription is paused by itself, independently of its topic. */
@@ -99,16 +102,13 @@ public final class Dispatcher {
         }
         suspects.creditChanged(subscriber);
         if (!subscriber.ready && subscriber.hasCredit()) {
-            subscriber.ready = true;
-            readyConsumers.addLast(subscriber);
+            readyConsumers.add(subscriber);
         }
     }
 
     /** Removes the consumer from {@link #readyConsumers}. Does nothing for a consumer with a selector. */
     void unmarkReady(Subscriber subscriber) {
-        if (subscriber.ready && readyConsumers.removeLastOccurrence(subscriber)) {
-            subscriber.ready = false;
-        }
+        readyConsumers.remove(subscriber);
     }
 
     /**
@@ -120,7 +120,16 @@ public final class Dispatcher {
         selectorFilter.removeConsumer(subscriber);
         suspects.removeConsumer(subscriber);
         readyConsumers.remove(subscriber);
-        subscriber.ready = false;
+        forgetDemoted(subscriber);
+    }
+
+    /** Stops waiting for the consumer's unacked messages, because it has left or is active again. */
+    void forgetDemoted(Subscriber subscriber) {
+        demoted = subscriber == demoted ? null : demoted;
+    }
+
+    boolean awaitsDemoted() {
+        return demoted != null && demoted.unackedMessages() > 0;
     }
 
     /**
@@ -144,6 +153,7 @@ public final class Dispatcher {
      *   <li>while ticks requeue the messages of a departed consumer, which no other message may overtake;
      *   <li>while messages are unacked that were delivered before the queue ordered by key;
      *   <li>while any message is unacked in the mode {@link #deliversOneAtATime};
+     *   <li>while a demoted consumer has unacked messages;
      *   <li>in strict order, while another consumer than the active one has unacked messages.
      * </ul>
      */
@@ -156,6 +166,7 @@ public final class Dispatcher {
                 || keys.hasUnorderedCheckedOut() && order.byKey()
                 || keys.hasUnrecordedKeyCheckedOut() && order.orderedLate()
                 || awaitsSettlement()
+                || awaitsDemoted()
                 || awaitsPredecessor();
     }
 
@@ -232,6 +243,13 @@ public final class Dispatcher {
      */
     public boolean supportsSelectors() {
         return source instanceof RunDeque || parts.totals().definition().hasPriority();
+    }
+
+    /** Returns whether some clients have selectors, and some ready consumers have priorities. */
+    boolean ranksSelectors() {
+        return selectorFilter.hasDemand()
+                && (readyConsumers.hasPriorities()
+                        || selectorFilter.groups().stream().anyMatch(group -> group.readyConsumers.hasPriorities()));
     }
 
     UnsettledRunLimit runLimit() {
@@ -330,11 +348,11 @@ public final class Dispatcher {
                         || parts.totals().keepsExpired()
                         || runLimit.nextDueMs() != Run.NEVER);
         int readyCount = 0;
-        boolean stopped = pending || !upToDate || isPaused();
+        boolean stopped = pending || !upToDate || isPaused() || ranksSelectors() && awaitsGroupScan();
         for (Subscriber subscriber : subscribers) {
             Check.that(!subscriber.hasCredit() || subscriber.ready, "a consumer with credit is not marked ready");
             Check.that(
-                    subscriber.ready == readyConsumers.contains(subscriber),
+                    subscriber.ready == readyConsumers.stream().anyMatch(subscriber::equals),
                     "a consumer's ready flag differs from the ready consumers");
             readyCount += subscriber.ready ? 1 : 0;
             Check.that(stopped || !subscriber.hasCredit() || idle, "messages wait although a consumer has credit");
@@ -347,6 +365,11 @@ public final class Dispatcher {
         if (!stopped) {
             suspects.verify(subscribers);
         }
+    }
+
+    private boolean awaitsGroupScan() {
+        return selectorFilter.groups().stream()
+                .anyMatch(group -> group.readyCursor.isRequesting() || group.waitingCursor.isRequesting());
     }
 
     void write(StateWriter out) {
@@ -362,8 +385,7 @@ public final class Dispatcher {
         for (int left = in.count(); left > 0; left--) {
             Subscriber subscriber = subscribers.get(ClientKey.read(in));
             if (subscriber != null) {
-                subscriber.ready = true;
-                readyConsumers.addLast(subscriber);
+                readyConsumers.add(subscriber);
             }
         }
         suspects.read(in, subscribers);

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the oldest waiting run of a key is <em>scheduled</em>, which means that it is or will become deliverable.
  * That happens only while no message of the key is checked out, so a later message does not overtake an earlier one.
- * The run of a sticky key is scheduled in any case, because {@link StickyKeys} reserves it for the key's owner. A run
- * that waits for the dead-letter queue is not in this class, so later messages of its key do overtake it.
+ * The run of a sticky key is also scheduled while the key's owner has the checked-out messages, because
+ * {@link StickyKeys} reserves the run for that owner. A run that waits for the dead-letter queue is not in this class,
+ * so later messages of its key do overtake it.
  *
  * <p>A key is the hash that a {@link Run} stores, and 0 means no key. All state here is derived.
  */
@@ -145,14 +146,20 @@ final class KeyBacklogs {
 
     /**
      * Returns the {@link #owner} of the key, to which a fresh message of the key may go. Returns null if the key has no
-     * owner, or if a message of the key waits.
+     * owner or is moving, or if a message of the key waits.
      */
     @Nullable
     Subscriber ownerWithoutBacklog(int key) {
         KeyBacklog backlog = byKey.get(key);
         return backlog == null
                 ? redeliveries.stickyKeys().ownerOf(key)
-                : backlog.waiting.isEmpty() ? backlog.owner : null;
+                : backlog.waiting.isEmpty() && !isMoving(key) ? backlog.owner : null;
+    }
+
+    /** Returns whether the key is sticky, and another consumer than its owner still has messages of it checked out. */
+    boolean isMoving(int key) {
+        Subscriber stickyOwner = redeliveries.stickyKeys().ownerOf(key);
+        return stickyOwner != null && stickyOwner != owner(key);
     }
 
     /** Returns the subscriber that has messages of the key checked out or owns it as a sticky key, or null. */
@@ -192,8 +199,9 @@ final class KeyBacklogs {
 
     /** Schedules the run that may go next for the key, if any, and removes the backlog once it is empty. */
     private void reschedule(int key, KeyBacklog backlog) {
-        WaitingRun nextRun =
-                backlog.checkedOutCount > 0 && !redeliveries.stickyKeys().has(key) ? null : backlog.oldest();
+        boolean mustWait =
+                backlog.checkedOutCount > 0 && redeliveries.stickyKeys().ownerOf(key) != backlog.owner;
+        WaitingRun nextRun = mustWait ? null : backlog.oldest();
         if (!Objects.equals(nextRun, backlog.scheduled)) {
             if (backlog.scheduled != null) {
                 redeliveries.unschedule(backlog.scheduled);

@@ -96,10 +96,18 @@ record LostConsumer(
             return subscriber.standing();
         }
         Lease suspect = subscriber.isolatingSuspect();
-        if (!subscriber.hasSeveralUpTo(lastTag)) {
+        if (!hasSeveralUpTo(lastTag)) {
             return oldestTag == 1 ? Standing.FIRST : Standing.ALONE;
         }
         return suspect != null && suspect.firstTag() <= lastTag ? Standing.TRIED : Standing.OLDEST;
+    }
+
+    /** Returns whether more than one message up to that tag is checked out. */
+    private boolean hasSeveralUpTo(long upToTag) {
+        long second = subscriber.firstLeasedTag() + 1;
+        return second <= upToTag
+                && (subscriber.isCheckedOut(second)
+                        || subscriber.leases(second, upToTag).iterator().hasNext());
     }
 
     /**

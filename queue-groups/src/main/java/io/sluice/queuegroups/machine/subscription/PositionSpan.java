@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.store.Run;
 
 /** The smallest range of positions that covers all ranges that were added. Its end is exclusive. */
 final class PositionSpan {
@@ -27,6 +28,10 @@ final class PositionSpan {
 
     boolean contains(long position) {
         return position >= start && position < end;
+    }
+
+    boolean overlaps(Run run) {
+        return run.position() < end && run.endPosition() > start;
     }
 
     void clear() {

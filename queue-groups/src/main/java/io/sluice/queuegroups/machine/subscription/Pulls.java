@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -61,6 +62,7 @@ public final class Pulls {
     private static final long SUSPENDED_END_MS = Run.NEVER / 2;
 
     private final GroupContext context;
+    private final QueueTotals totals;
     private final Subscription subscription;
     private final ReturnedMessages returned;
     private final CheckedOutMessages checkedOut;
@@ -75,11 +77,13 @@ public final class Pulls {
 
     Pulls(
             GroupContext context,
+            QueueTotals totals,
             Subscription subscription,
             ReturnedMessages returned,
             CheckedOutMessages checkedOut,
             Subscriber holder) {
         this.context = context;
+        this.totals = totals;
         this.subscription = subscription;
         this.returned = returned;
         this.checkedOut = checkedOut;
@@ -279,6 +283,19 @@ public final class Pulls {
     public boolean extendAtLeast(long tag, long leaseMs) {
         Lease lease = holder.leaseOf(tag);
         return lease != null && (lease.endMs() - context.nowMs() >= leaseMs || extend(tag, leaseMs));
+    }
+
+    /**
+     * Extends a lease for a gateway that does so without a request of its client, but not beyond the queue's ack
+     * timeout since the delivery. Returns whether the tag was still checked out.
+     */
+    public boolean renew(long tag, long leaseMs) {
+        long timeoutMs = totals.definition().ackTimeoutMs();
+        if (timeoutMs == 0 || tag < TIMED_TAG) {
+            return extend(tag, leaseMs);
+        }
+        long unackedMs = context.nowMs() - (tag - TIMED_TAG) / TAGS_PER_MS;
+        return extend(tag, Math.max(0, Math.min(leaseMs, timeoutMs - Math.max(0, unackedMs))));
     }
 
     /** Makes the leases of a range of tags last at least until that time. The range must not split a lease. */

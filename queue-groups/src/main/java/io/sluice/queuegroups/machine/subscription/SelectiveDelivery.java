@@ -40,11 +40,22 @@ final class SelectiveDelivery {
     /** The subscriber of the pull receives while these are served; null while consumers are served. */
     private @Nullable Subscriber pullHolder;
 
+    /** Consumers with a lower priority than this get only the messages of keys that they own. */
+    private int minPriority = Integer.MIN_VALUE;
+    /** The scans that the consumers must wait for; null if there are no priorities. */
+    private @Nullable PendingScans higherScans;
+
     SelectiveDelivery(SubscriptionParts parts, UnsettledRunLimit runLimit, BooleanSupplier oneAtATime, int steps) {
         this.parts = parts;
         this.runLimit = runLimit;
         this.oneAtATime = oneAtATime;
         this.stepsLeft = steps;
+    }
+
+    /** Limits this dispatch to the consumers with at least that priority, and to messages that are not withheld. */
+    void restrictTo(int priority, PendingScans scans) {
+        minPriority = priority;
+        higherScans = scans;
     }
 
     /** Returns the remaining steps. If none remain, there may be more to deliver. */
@@ -77,12 +88,31 @@ final class SelectiveDelivery {
      * while a {@linkplain SelectorGroup pass} is unfinished.
      */
     void serve(SelectorGroup group, ReadyRuns ready) {
-        while (group.waitingCursor.hasMatches() && prepareRecipient(group, group.waitingCursor)) {
+        while (group.waitingCursor.hasMatches()
+                && prepareRecipient(group, group.waitingCursor)
+                && !isWithheld(group.waitingCursor)) {
             serveWaiting(group);
         }
-        if (group.readyCursor.hasMatches() && prepareRecipient(group, group.readyCursor) && !group.isInPass()) {
+        if (group.readyCursor.hasMatches()
+                && prepareRecipient(group, group.readyCursor)
+                && !group.isInPass()
+                && (higherScans == null || !higherScans.withholdsBefore(group.readyCursor.scannedEnd()))) {
             serveReady(group, ready);
         }
+    }
+
+    /** Returns whether the first match in the redelivery queue must wait for a scan of a higher priority. */
+    private boolean isWithheld(MatchCursor waitingCursor) {
+        if (higherScans == null) {
+            return false;
+        }
+        WaitingRun waiting = parts.redeliveries().atOrAfter(waitingCursor.matchStart());
+        return waiting != null && higherScans.withholds(waiting);
+    }
+
+    private boolean hasConsumerWithCredit(SelectorGroup group) {
+        Subscriber first = group.skipToFirstWithCredit();
+        return first != null && first.priority() >= minPriority;
     }
 
     /**
@@ -91,7 +121,7 @@ final class SelectiveDelivery {
      */
     private boolean prepareRecipient(SelectorGroup group, MatchCursor matchCursor) {
         return stepsLeft > 0
-                && (pullHolder == null ? group.skipToFirstWithCredit() != null : pullHolder.hasCredit())
+                && (pullHolder == null ? hasConsumerWithCredit(group) : pullHolder.hasCredit())
                 && (matchCursor == group.waitingCursor
                         || !runLimit.isReached() && !parts.totals().keepsExpired())
                 && (!oneAtATime.getAsBoolean()
@@ -234,6 +264,7 @@ final class SelectiveDelivery {
         return (pullHolder == null ? owner.selectorGroup == group : owner == pullHolder)
                 && owner.hasCredit()
                 && owner.mayGetMoreOfKey(run.key())
+                && !parts.redeliveries().keys().isMoving(run.key())
                 && !isDeliveredSingly(run);
     }
 
@@ -268,7 +299,7 @@ final class SelectiveDelivery {
                         .orElse(null)
                 : null;
         Subscriber subscriber = idle == null ? Objects.requireNonNull(group.skipToFirstWithCredit()) : idle;
-        int share = Math.max(1, Math.min(MAX_SLICE, matchCount / group.readyConsumers.size()));
+        int share = Math.max(1, Math.min(MAX_SLICE, matchCount / group.readyConsumers.countPeersOf(subscriber)));
         group.readyConsumers.remove(subscriber);
         group.readyConsumers.add(subscriber);
         return checkOut(subscriber, run, share, idle == null ? attempts.notSuspect() : attempts);

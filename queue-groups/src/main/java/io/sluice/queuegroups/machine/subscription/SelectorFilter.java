@@ -14,6 +14,7 @@ import io.sluice.queuegroups.machine.store.ListCursor;
 import io.sluice.queuegroups.machine.store.MessageSource;
 import io.sluice.queuegroups.machine.store.ReadyRuns;
 import io.sluice.queuegroups.machine.store.Run;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -398,23 +399,41 @@ public final class SelectorFilter {
      * @param pulls null if the subscription never had a pull receive
      * @param oneAtATime reports {@link Dispatcher#deliversOneAtATime}: if true, only the redelivery queue is served,
      *     with one message, and only while no other message is checked out
+     * @param onlyPulls whether the caller serves the consumers itself, by their priorities
      */
     int serve(
             MessageSource source,
             UnsettledRunLimit runLimit,
             @Nullable Pulls pulls,
             BooleanSupplier oneAtATime,
-            int steps) {
+            int steps,
+            boolean onlyPulls) {
 
         SelectiveDelivery delivery = new SelectiveDelivery(parts, runLimit, oneAtATime, steps);
         for (SelectorGroup group : groups.values()) {
             if (pulls != null) {
                 delivery.servePulls(group, (ReadyRuns) source, pulls);
             }
-            delivery.serve(group, (ReadyRuns) source);
+            if (!onlyPulls) {
+                delivery.serve(group, (ReadyRuns) source);
+            }
         }
-        takenEnd = Math.max(takenEnd, delivery.takenEnd());
         parts.context().shard().countTouchedRuns(groups.size() / GROUPS_PER_TOUCHED_RUN);
+        return finish(delivery);
+    }
+
+    Collection<SelectorGroup> groups() {
+        return groups.values();
+    }
+
+    /** Returns an empty set of pending scans for one dispatch. */
+    PendingScans newPendingScans(ReadyRuns source) {
+        return new PendingScans(toRescan, parts.totals().keepsExpired() ? 0 : source.endPosition());
+    }
+
+    /** Records a finished delivery to clients with selectors, and returns the number of steps that are left. */
+    int finish(SelectiveDelivery delivery) {
+        takenEnd = Math.max(takenEnd, delivery.takenEnd());
         return delivery.stepsLeft();
     }
 

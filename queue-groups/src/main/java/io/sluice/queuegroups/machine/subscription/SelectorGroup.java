@@ -9,7 +9,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.ReadyRuns;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
-import java.util.Iterator;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class SelectorGroup {
     final Set<Subscriber> members = new LinkedHashSet<>(2);
 
     /** The members that may have credit, in the order in which they are served. */
-    final Set<Subscriber> readyConsumers = new LinkedHashSet<>(2);
+    final ReadyConsumers readyConsumers = new ReadyConsumers();
 
     /** The positions that the next pass must scan. */
     final PositionSpan nextPass = new PositionSpan();
@@ -93,13 +93,7 @@ final class SelectorGroup {
      */
     @Nullable
     Subscriber skipToFirstWithCredit() {
-        for (Iterator<Subscriber> each = readyConsumers.iterator(); each.hasNext(); each.remove()) {
-            Subscriber first = each.next();
-            if (first.hasCredit()) {
-                return first;
-            }
-        }
-        return null;
+        return readyConsumers.skipToFirstWithCredit();
     }
 
     /** Returns whether the group has no clients: neither consumers nor waiting pull receives. */
@@ -139,6 +133,12 @@ final class SelectorGroup {
         WaitingRun next = redeliveries.atOrAfter(waitingCursor.scannedEnd());
         return waitingCursor.hasMatches()
                 || next != null && Math.max(waitingCursor.scannedEnd(), next.position()) < passEnd;
+    }
+
+    /** Returns whether the rest of the current pass, or the next one, covers a run of the redelivery queue. */
+    boolean hasYetToScan(Run run) {
+        return nextPass.overlaps(run)
+                || run.position() < passEnd && run.endPosition() > waitingCursor.matchStart() && isInPass();
     }
 
     /**
@@ -219,7 +219,8 @@ final class SelectorGroup {
         out.varint(goalEnd);
         out.varint(goalMs);
         out.bool(scanning);
-        for (Set<Subscriber> subscribers : List.of(members, readyConsumers)) {
+        for (Collection<Subscriber> subscribers :
+                List.of(members, readyConsumers.stream().toList())) {
             out.varint(subscribers.size());
             subscribers.forEach(subscriber -> subscriber.client().write(out));
         }

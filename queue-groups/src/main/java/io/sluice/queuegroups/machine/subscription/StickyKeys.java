@@ -6,13 +6,18 @@ import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
+import it.unimi.dsi.fastutil.ints.IntArrayList;
+import it.unimi.dsi.fastutil.ints.IntList;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +26,14 @@ import org.jspecify.annotations.Nullable;
  * of the key's oldest waiting run has ended, that run is <em>reserved</em> for the owner, even while the owner has
  * other messages of the key checked out.
  *
- * <p>A key is freed when its owner leaves, is detached or stands by, when its next message fails the owner's selector,
- * or when a newer key evicts it.
+ * <p>A key is freed when its owner leaves, is detached, stands by or times out, when its next message fails the owner's
+ * selector, or when a newer key evicts it.
  *
- * <p><em>Invariants:</em> an owner is attached and does not stand by, and no other subscriber has messages of its keys
- * checked out. {@link #readyOwners} contains every owner that has credit, a reserved run and no selector.
+ * <p>With balanced keys, a new consumer becomes the owner of a share of the keys (ADR 0297). Such a key is
+ * <em>moving</em> while its former owner has messages of it checked out. Its further messages wait until then.
+ *
+ * <p><em>Invariants:</em> an owner is attached, and neither stands by nor has timed out. {@link #readyOwners} contains
+ * every owner that has credit, a reserved run and no selector.
  */
 final class StickyKeys {
     private static final int KEY_HEAP_BYTES = 68;
@@ -127,6 +135,59 @@ final class StickyKeys {
         if (--owner.keyCount == 0) {
             owners.remove(owner.subscriber);
         }
+    }
+
+    /**
+     * Gives a consumer without keys an equal share of the keys of its peers, the owners with the most keys first. Peers
+     * have the same selector, and no higher priority. No key moves between them.
+     */
+    void assignShare(Subscriber newcomer, GroupContext context) {
+        if (size() <= owners.size() || owners.containsKey(newcomer)) {
+            return;
+        }
+        Predicate<Owner> isPeer = owner -> owner.subscriber.selectorGroup == newcomer.selectorGroup
+                && owner.subscriber.priority() <= newcomer.priority();
+        IntSummaryStatistics peers = owners.values().stream()
+                .filter(isPeer)
+                .mapToInt(owner -> owner.keyCount)
+                .summaryStatistics();
+        int share = (int) (peers.getSum() / (peers.getCount() + 1));
+        if (share == 0) {
+            return;
+        }
+        context.shard().countTouchedRuns(size() / KEYS_PER_TOUCHED_RUN);
+        int missing = share;
+        for (IntList keys : keysByOwner(isPeer)) {
+            int count = Math.min(missing, Math.max(0, keys.size() - share));
+            // Evenly spaced keys in the order of their last use are a fair sample of the busy and the unused ones.
+            for (long i = 0; i < count; i++) {
+                move(keys.getInt((int) ((2 * i + 1) * keys.size() / (2L * count))), newcomer);
+            }
+            missing -= count;
+        }
+    }
+
+    /**
+     * Returns the keys of each selected owner, the longest list first. The order must not depend on {@link #owners},
+     * whose order a snapshot does not preserve.
+     */
+    private List<IntList> keysByOwner(Predicate<Owner> selected) {
+        Map<Owner, IntList> lists = new LinkedHashMap<>();
+        byKey.forEach((key, owner) -> {
+            if (selected.test(owner)) {
+                lists.computeIfAbsent(owner, any -> new IntArrayList(owner.keyCount))
+                        .add(key.intValue());
+            }
+        });
+        return lists.values().stream()
+                .sorted(Comparator.comparingInt((IntList keys) -> -keys.size()))
+                .toList();
+    }
+
+    /** Changes the owner of a key. The present owner must have further keys. */
+    private void move(int key, Subscriber newOwner) {
+        Objects.requireNonNull(byKey.get(key)).keyCount--;
+        redeliveries.keys().changeOwner(key, () -> put(key, newOwner));
     }
 
     /** Frees all keys of the consumer. Another consumer can get a key once this one has settled the key's messages. */
@@ -246,13 +307,17 @@ final class StickyKeys {
             Check.that(
                     same != null && same.keyCount == owner.keyCount && same.reserved.equals(owner.reserved),
                     "the keys or the reserved messages of a consumer are wrong");
-            Check.that(subscriber.attached() && !subscriber.standsBy, "an inactive consumer owns sticky keys");
+            Check.that(
+                    subscriber.attached() && !subscriber.standsBy && !subscriber.timedOut,
+                    "an inactive consumer owns sticky keys");
             Check.that(
                     !isReady(owner) || readyOwners.containsKey(owner.reserved.firstKey()),
                     "a reserved message is overlooked");
         });
-        byKey.forEach((key, owner) ->
-                Check.that(redeliveries.keys().owner(key) == owner.subscriber, "a sticky key has two owners"));
+        owners.forEach((subscriber, owner) -> owner.reserved
+                .values()
+                .forEach(run -> Check.that(
+                        redeliveries.keys().owner(run.blockingKey()) == subscriber, "a sticky key has two owners")));
     }
 
     void write(StateWriter out) {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.protocol.ConsumerRank;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -36,6 +37,7 @@ public final class Subscriber {
 
     private static final int STOPPED = 2;
     private static final int PART = 4;
+    private static final int TIMED_OUT = 8;
     private static final int UNRESUMABLE = 32;
     private static final int SURVIVED = 64;
     private static final int STICKY_KEYS = 128;
@@ -83,6 +85,10 @@ public final class Subscriber {
      */
     boolean standsBy;
 
+    ConsumerRank rank = ConsumerRank.DEFAULT;
+    /** How often the consumer has lost the active role to another one in this epoch. */
+    int demotions;
+
     /** Whether the subscription refuses all other clients while it has this consumer, unless it is stopped. */
     boolean exclusive;
 
@@ -91,6 +97,8 @@ public final class Subscriber {
 
     /** Whether the consumer only settles its remaining messages. It then stands by for good. */
     boolean stopped;
+
+    boolean timedOut;
     /**
      * Whether the consumer gets no more messages until it has settled its present ones, so that it can take a suspect.
      */
@@ -123,8 +131,17 @@ public final class Subscriber {
         return client;
     }
 
+    int priority() {
+        return rank.priority();
+    }
+
     public boolean hasSelector() {
         return selectorGroup != null;
+    }
+
+    /** Returns whether the consumer has missed an ack timeout and has not recovered since, and so has no credit. */
+    public boolean timedOut() {
+        return timedOut;
     }
 
     public int epoch() {
@@ -225,6 +242,7 @@ public final class Subscriber {
         client = newClient;
         epoch = newEpoch;
         settledFrames = 0;
+        demotions = 0;
         detachedUntilMs = ATTACHED;
         lastBlamedTag = 0;
         standing = Standing.WHOLE;
@@ -242,6 +260,7 @@ public final class Subscriber {
     private boolean hasCapacity() {
         return attached()
                 && !standsBy
+                && !timedOut
                 && countLeft() > 0
                 && (unackedBytes < prefetchBytes || unackedMessages == 0)
                 && isolatingTag == 0;
@@ -270,16 +289,9 @@ public final class Subscriber {
         }
     }
 
-    /** Returns whether more than one message up to that tag is checked out. */
-    boolean hasSeveralUpTo(long upToTag) {
-        long second = firstLeasedTag() + 1;
-        Lease next = leases.atOrAfter(second);
-        return next != null && Math.max(second, next.firstTag()) <= upToTag;
-    }
-
-    /** Returns whether the consumer is attached, does not stand by, and has a prefetch above 0. */
+    /** Returns whether the consumer is attached, has a prefetch above 0, and neither stands by nor has timed out. */
     boolean isActive() {
-        return attached() && !standsBy && prefetchCount > 0;
+        return attached() && !standsBy && !timedOut && prefetchCount > 0;
     }
 
     /**
@@ -508,9 +520,9 @@ public final class Subscriber {
         part = true;
     }
 
-    /** Returns the subscription's spec with this consumer's own options: its exclusivity and its selector. */
+    /** Returns the subscription's spec with this consumer's own options: its exclusivity, rank and selector. */
     public SubscriptionSpec describe(SubscriptionSpec subscription) {
-        SubscriptionSpec spec = subscription.withExclusive(exclusive);
+        SubscriptionSpec spec = subscription.withExclusive(exclusive).withRank(rank);
         return selectorGroup == null ? spec : spec.withWhere(selectorGroup.selector.text());
     }
 
@@ -541,6 +553,7 @@ public final class Subscriber {
             out.u8((exclusive ? EXCLUSIVE : 0)
                     | (stopped ? STOPPED : 0)
                     | (part ? PART : 0)
+                    | (timedOut ? TIMED_OUT : 0)
                     | (resumable ? 0 : UNRESUMABLE)
                     | (survivedTag > 0 ? SURVIVED : 0)
                     | (hasStickyKeys ? STICKY_KEYS : 0));
@@ -568,6 +581,7 @@ public final class Subscriber {
         subscriber.resumable = (flags & UNRESUMABLE) == 0;
         subscriber.stopped = (flags & STOPPED) != 0;
         subscriber.survivedTag = (flags & SURVIVED) == 0 ? 0 : in.varint();
+        subscriber.timedOut = (flags & TIMED_OUT) != 0;
         subscriber.part = (flags & PART) != 0;
         if (subscriber.lastBlamedTag > 0 && in.has(FormatFeature.MERGED_TRIALS)) {
             subscriber.standing = Standing.values()[in.u8()];

@@ -47,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * snapshots. The package comment describes the parts.
  */
 public final class Subscription {
-    /** Estimated heap of one consumer. */
-    private static final int CONSUMER_HEAP_BYTES = 350;
     /** Estimated heap of one unsettled run. */
     private static final int RUN_HEAP_BYTES = 230;
     /** Additional heap of an unsettled run in a queue that orders by key. */
@@ -170,7 +168,7 @@ public final class Subscription {
 
     private Pulls openPulls(Subscriber holder) {
         holder.hasStickyKeys = false;
-        Pulls opened = new Pulls(context, this, returned, checkedOut, holder);
+        Pulls opened = new Pulls(context, totals, this, returned, checkedOut, holder);
         pulls = opened;
         dispatcher.attachPulls(opened);
         return opened;
@@ -214,7 +212,8 @@ public final class Subscription {
      * @param refuse receives the error code and the text if it does not
      */
     public boolean admitsAnother(SubscriptionSpec spec, BiConsumer<ErrorCode, String> refuse) {
-        if (spec.exclusive() && userCount() > subscribers().size() - consumerCount()) {
+        boolean inUse = userCount() > subscribers().size() - consumerCount();
+        if (spec.exclusive() && inUse && consumers.displaceable() == null) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS,
                     "others use the subscription, so this consumer cannot be exclusive: close them first");
@@ -226,7 +225,7 @@ public final class Subscription {
     /** Estimates the heap of the consumers, pull receives, selectors, sticky keys and unsettled runs. */
     public StateHeap heap() {
         long runBytes = RUN_HEAP_BYTES + (totals.order().byKey() ? (long) KEY_HEAP_BYTES : 0);
-        long clientBytes = (long) CONSUMER_HEAP_BYTES * subscribers().size()
+        long clientBytes = consumers.heapBytes()
                 + selectorFilter().groupsHeapBytes()
                 + redeliveries.stickyKeys().heapBytes();
         PositionSet positions = totals.trackedPositions();
@@ -290,6 +289,7 @@ public final class Subscription {
         if (count > 0 && (settlement.outcome() == Outcome.ACK || settlement.outcome() == Outcome.DISCARD)) {
             subscriber.countFinish();
         }
+        consumers.onSettled(subscriber);
         return count;
     }
 
@@ -318,7 +318,7 @@ public final class Subscription {
             returned.deadLetterQueueChanged();
         }
         consumers.applyDefinition();
-        ackTimeouts.applyDefinition(subscribers());
+        ackTimeouts.applyDefinition(subscribers(), consumers.timedOut()::recoverAll);
         subscribers().forEach(checkedOut.suspectTimeouts::update);
     }
 
@@ -345,7 +345,7 @@ public final class Subscription {
      * expired leases, ack timeouts, suspect timeouts, expired waiting messages and retries of dead-lettering.
      */
     public void sweep(WorkBudget budget) {
-        consumers.continueDepartures(budget);
+        consumers.sweep(budget);
         if (pulls != null) {
             pulls.expireLeases(budget);
         }
@@ -400,10 +400,10 @@ public final class Subscription {
      * have unregistered the consumers from their group.
      */
     public void dismissClients(ErrorCode code, String reason) {
+        // A successor must not be told that it is active.
+        subscribers().forEach(subscriber -> subscriber.standsBy = true);
         for (Subscriber subscriber : List.copyOf(subscribers())) {
             announceClosed(subscriber, code, reason);
-            // A successor must not be told that it is active.
-            subscriber.standsBy = true;
             consumers.remove(subscriber);
         }
         if (pulls != null) {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.protocol.ConsumerRank;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ClientTags;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * sticky keys. No step delivers new messages; the next dispatch does.
  */
 public final class SubscriptionConsumers {
+    /** Estimated heap of one consumer. */
+    private static final int CONSUMER_HEAP_BYTES = 350;
+
     /** The consumers, in the order in which they subscribed or last resumed. */
     private final Map<ClientKey, Subscriber> subscribers = new LinkedHashMap<>();
 
@@ -43,7 +47,8 @@ public final class SubscriptionConsumers {
     SubscriptionConsumers(SubscriptionParts parts, Dispatcher dispatcher) {
         this.parts = parts;
         this.dispatcher = dispatcher;
-        this.active = new ActiveConsumers(parts.context(), parts.totals(), subscribers.values(), dispatcher::markReady);
+        this.active =
+                new ActiveConsumers(parts.context(), parts.totals(), subscribers.values(), dispatcher, this::update);
         this.departed = new DepartedConsumers(parts.context(), parts.totals(), parts.checkedOut(), parts.returned());
     }
 
@@ -67,6 +72,11 @@ public final class SubscriptionConsumers {
         return active.count();
     }
 
+    /** Estimates the heap of the consumers themselves. */
+    long heapBytes() {
+        return (long) CONSUMER_HEAP_BYTES * subscribers.size() + active.rankHeapBytes();
+    }
+
     boolean hasExclusive() {
         return active.hasExclusive();
     }
@@ -76,8 +86,29 @@ public final class SubscriptionConsumers {
         return active.admitsAnother(refuse);
     }
 
+    /** See {@link ActiveConsumers#displaceable}. */
+    public @Nullable Subscriber displaceable() {
+        return active.displaceable();
+    }
+
+    public TimedOutConsumers timedOut() {
+        return new TimedOutConsumers(parts, this);
+    }
+
+    /** Applies a change of {@link Subscriber#timedOut()} to the consumer's keys, its credit and the active role. */
+    void timedOutChanged(Subscriber subscriber) {
+        update(subscriber);
+        active.reassign(null);
+    }
+
     /** Creates a subscriber for this subscription. It becomes a consumer with {@link #add}. */
-    public Subscriber newSubscriber(ClientKey client, int epoch) {
+    public Subscriber newSubscriber(ClientKey client, int epoch, ConsumerRank rank) {
+        Subscriber subscriber = newSubscriber(client, epoch);
+        subscriber.rank = rank.isDefault() ? ConsumerRank.DEFAULT : rank;
+        return subscriber;
+    }
+
+    Subscriber newSubscriber(ClientKey client, int epoch) {
         QueueDefinition queue = parts.totals().definition();
         Subscriber subscriber = new Subscriber(queue.queueId(), parts.returned().subscriptionId(), client, epoch);
         subscriber.hasStickyKeys = parts.totals().order().hasStickyKeys();
@@ -90,6 +121,8 @@ public final class SubscriptionConsumers {
             active.join(subscriber);
         }
         subscribers.put(subscriber.client(), subscriber);
+        active.reassign(subscriber);
+        updateKeys(subscriber);
         dispatcher.markReady(subscriber);
     }
 
@@ -102,7 +135,7 @@ public final class SubscriptionConsumers {
      * Updates sticky keys, timeouts and readiness after the consumer's credit changed, or it was detached or stopped.
      */
     public void update(Subscriber subscriber) {
-        freeKeysIfInactive(subscriber);
+        updateKeys(subscriber);
         parts.checkedOut().updateTimers(subscriber);
         dispatcher.markReady(subscriber);
     }
@@ -115,10 +148,17 @@ public final class SubscriptionConsumers {
         dispatcher.unmarkReady(subscriber);
     }
 
-    /** Frees the sticky keys of a consumer that is detached or stands by, so that others can get their messages. */
-    private void freeKeysIfInactive(Subscriber subscriber) {
-        if (!subscriber.attached() || subscriber.standsBy) {
+    /**
+     * Frees the sticky keys of a consumer that is detached, stands by or has timed out, so that others get them. If
+     * keys are balanced, gives a working consumer without keys its share.
+     */
+    private void updateKeys(Subscriber subscriber) {
+        if (!subscriber.attached() || subscriber.standsBy || subscriber.timedOut) {
             parts.redeliveries().stickyKeys().freeAll(subscriber, parts.context());
+        } else if (subscriber.hasStickyKeys
+                && subscriber.isActive()
+                && parts.totals().order().balancesKeys(parts.context().shard())) {
+            parts.redeliveries().stickyKeys().assignShare(subscriber, parts.context());
         }
     }
 
@@ -162,14 +202,20 @@ public final class SubscriptionConsumers {
         remove(subscriber, lost.failLikelyCause());
     }
 
-    /** Requeues messages of departed consumers, within the budget. */
-    void continueDepartures(WorkBudget budget) {
-        departed.requeueSome(budget);
+    /** See {@link ActiveConsumers#onSettled}. */
+    void onSettled(Subscriber subscriber) {
+        active.onSettled(subscriber);
     }
 
-    /** See {@link DepartedConsumers#nextDueMs}. */
+    /** Requeues messages of departed consumers within the budget, and ends a stalled handover of the active role. */
+    void sweep(WorkBudget budget) {
+        departed.requeueSome(budget);
+        active.postponeStalledHandover();
+    }
+
+    /** Returns when {@link #sweep} has work. */
     long nextDueMs() {
-        return departed.nextDueMs();
+        return Math.min(departed.nextDueMs(), active.nextDueMs());
     }
 
     /** Requeues all remaining messages of departed consumers now, instead of leaving them to ticks. */
@@ -217,16 +263,23 @@ public final class SubscriptionConsumers {
         subscribers.remove(subscriber.client());
         subscriber.attach(newClient, newEpoch);
         subscribers.put(newClient, subscriber);
+        subscriber.timedOut = false;
         parts.checkedOut().updateTimers(subscriber);
         if (attach.kind().isPart()) {
             PartTags.continueAfter(subscriber, parts.checkedOut(), attach);
         }
+        active.reassign(subscriber);
+        updateKeys(subscriber);
         dispatcher.markReady(subscriber);
     }
 
     /** Records the tags under which the gateway sent a part's messages to the client of a merged consumer. */
     public void recordClientTags(Subscriber subscriber, List<ClientTags> sent) {
+        boolean wasPart = subscriber.isPart();
         PartTags.store(subscriber, parts.checkedOut(), sent);
+        if (!wasPart) {
+            active.reassign(null);
+        }
         if (sent.isEmpty()) {
             subscriber.countReportedProgress();
         }
@@ -276,7 +329,7 @@ public final class SubscriptionConsumers {
     /** Applies a changed consumer mode of the queue. */
     void applyDefinition() {
         active.applyDefinition();
-        subscribers.values().forEach(this::freeKeysIfInactive);
+        subscribers.values().forEach(this::updateKeys);
     }
 
     void verify() {
@@ -288,6 +341,7 @@ public final class SubscriptionConsumers {
     void write(StateWriter out) {
         out.varint(subscribers.size());
         subscribers.values().forEach(subscriber -> subscriber.write(out));
+        active.write(out);
     }
 
     void writeDeparted(StateWriter out) {
@@ -306,7 +360,7 @@ public final class SubscriptionConsumers {
             subscribers.put(subscriber.client(), subscriber);
             parts.checkedOut().restore(subscriber);
         }
-        active.recount();
+        active.read(in);
         return Collections.unmodifiableMap(subscribers);
     }
 

@@ -6,7 +6,6 @@ import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
-import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,7 @@ public final class SuspectDelivery {
     private final GroupContext context;
     private final RedeliveryQueue redeliveries;
     private final CheckedOutMessages checkedOut;
-    private final ArrayDeque<Subscriber> readyConsumers;
+    private final ReadyConsumers readyConsumers;
     private final Consumer<Subscriber> markReady;
     /** The consumer that is being drained, or null. */
     private @Nullable Subscriber drained;
@@ -60,7 +59,7 @@ public final class SuspectDelivery {
             GroupContext context,
             RedeliveryQueue redeliveries,
             CheckedOutMessages checkedOut,
-            ArrayDeque<Subscriber> readyConsumers,
+            ReadyConsumers readyConsumers,
             Consumer<Subscriber> markReady) {
         this.context = context;
         this.redeliveries = redeliveries;
@@ -144,7 +143,7 @@ public final class SuspectDelivery {
         if (before != null && before.isActive() && !tooLate) {
             return;
         }
-        Subscriber next = skipToFirstWithCredit();
+        Subscriber next = readyConsumers.skipToFirstWithCredit();
         boolean onlyOne = next == null && before != null && before.isActive();
         if (tooLate && (onlyOne || drainMs >= MAX_DRAIN_MS)) {
             unmarkSuspects();
@@ -177,22 +176,6 @@ public final class SuspectDelivery {
             subscriber.draining = false;
             markReady.accept(subscriber);
         }
-    }
-
-    /**
-     * Returns the first ready consumer with credit, or null. Removes those before it from the dispatcher's ready
-     * consumers, which are replicated state.
-     */
-    private @Nullable Subscriber skipToFirstWithCredit() {
-        while (!readyConsumers.isEmpty()) {
-            Subscriber first = readyConsumers.getFirst();
-            if (first.hasCredit()) {
-                return first;
-            }
-            readyConsumers.removeFirst();
-            first.ready = false;
-        }
-        return null;
     }
 
     /** Stops draining, and resets the time that the next drained consumer gets. */

@@ -14,6 +14,7 @@ import io.sluice.queuegroups.machine.store.TenantLedger;
  * queue, and one for all queues of a tenant. At a limit, no fresh message is delivered until some are acked. Each queue
  * gets a small <em>share</em> of runs even at the tenant's limit, so that a stuck queue does not block the tenant's
  * other queues. When the shard runs short, the share of a tenant with many runs falls to one run per queue.
+ * Likewise, each consumer gets a smaller share, so that a hung consumer does not block the others of its queue.
  *
  * <p>All tenants of a shard share twice the limit of one tenant. Each may have as many runs as are still free, and a
  * small share in any case. A <em>grant</em> is a number of unsettled runs that the leader has allowed a tenant. While a
@@ -26,6 +27,9 @@ final class UnsettledRunLimit {
     private static final int QUEUE_SHARE_DIVISOR = 1_024;
     /** Each tenant may have its limit divided by this number, however many runs other tenants have. */
     private static final int TENANT_SHARE_DIVISOR = 64;
+
+    /** A consumer's share, in messages, is its queue's share divided by this number. */
+    private static final int CONSUMER_SHARE_DIVISOR = 8;
 
     private static final long RETRY_MS = 250;
 
@@ -56,6 +60,37 @@ final class UnsettledRunLimit {
         return isWithinGrant() ? redeliveries.runs() >= max : count() >= max || tenantIsFull();
     }
 
+    /** Returns whether this consumer may get no further message from the source. */
+    boolean isReachedFor(Subscriber subscriber) {
+        return isReached()
+                && !(servesShares()
+                        && subscriber.unackedMessages() < Math.max(1, queueShare() / CONSUMER_SHARE_DIVISOR));
+    }
+
+    /**
+     * Returns whether the source's first run must stay there during a search for this consumer. The run may go to the
+     * owner of its key instead, so at a limit that owner must be below its share too.
+     */
+    boolean blocks(Run first, Subscriber subscriber) {
+        if (!isReached()) {
+            return false;
+        }
+        if (isReachedFor(subscriber) || first.key() == Run.UNKNOWN_KEY) {
+            return true;
+        }
+        Subscriber owner = first.key() == 0 ? null : redeliveries.keys().owner(first.key());
+        return owner != null && isReachedFor(owner);
+    }
+
+    /**
+     * Returns whether consumers get their shares even at a limit. That ends when many runs wait, since the search for a
+     * deliverable message can add further ones.
+     */
+    boolean servesShares() {
+        return context.shard().has(FormatFeature.CONSUMER_RUN_SHARES)
+                && redeliveries.runs() < Math.min(queueShare(), context.limits().maxUnsettledRunsPerQueue());
+    }
+
     private boolean isWithinGrant() {
         return context.ledger().grantedRuns() > Math.max(0, tenantCount());
     }
@@ -77,14 +112,23 @@ final class UnsettledRunLimit {
     /** Returns whether the tenant has all the runs that the shard leaves to it, and this queue has used its share. */
     private boolean tenantIsFull() {
         long max = context.limits().maxUnsettledRunsPerTenant();
+        return tenantCount() >= Math.max(freeCount(), max / TENANT_SHARE_DIVISOR) && count() >= queueShare();
+    }
+
+    /** Returns how many of the runs that all tenants share are free. */
+    private long freeCount() {
         TenantLedger ledger = context.ledger();
-        long tenantCount = tenantCount();
-        long unreported = ledger.beyondGrant(tenantCount) - ledger.beyondGrant(ledger.unsettledRuns());
-        long free = 2 * max - ledger.unsettledRunsOfShard() - unreported;
-        // A queue's share lapses when the shard runs short. Otherwise the shares of thousands of queues would take all
-        // that is left for other tenants.
-        long queueShare = free > max / 2 || tenantCount < max / 16 ? max / QUEUE_SHARE_DIVISOR : 0;
-        return tenantCount >= Math.max(free, max / TENANT_SHARE_DIVISOR) && count() >= Math.max(1, queueShare);
+        long unreported = ledger.beyondGrant(tenantCount()) - ledger.beyondGrant(ledger.unsettledRuns());
+        return 2L * context.limits().maxUnsettledRunsPerTenant() - ledger.unsettledRunsOfShard() - unreported;
+    }
+
+    /**
+     * Returns a queue's share. It falls to 1 when the shard runs short. Otherwise the shares of thousands of queues
+     * would take all that is left for other tenants.
+     */
+    private long queueShare() {
+        long max = context.limits().maxUnsettledRunsPerTenant();
+        return freeCount() > max / 2 || tenantCount() < max / 16 ? Math.max(1, max / QUEUE_SHARE_DIVISOR) : 1;
     }
 
     /**

@@ -195,6 +195,7 @@ final class BacklogWalk {
                         return true;
                     }
                     judgeQueue(visit, group.ofQueue(queueId, visit.stats), nowMs);
+                    judgeConsumerGroup(visit, group.holdingGroup(queueId, nowMs));
                     left -= (group.takeScannedCount() + comparedCount) / DEFINITIONS_PER_UNIT;
                     comparedCount = 0;
                 }
@@ -241,6 +242,16 @@ final class BacklogWalk {
                     stats == null ? null : stats.agedBy(Math.max(0, nowMs - machineMs)),
                     new Incidents(deadLetters, 0, 0),
                     nowMs);
+        }
+
+        private void judgeConsumerGroup(Visit stream, BacklogQueries.@Nullable HoldingGroup holding) {
+            if (holding != null) {
+                SubscriptionStats stats = holding.stats();
+                Key key = new Key(stream.queueId, stats.name());
+                Signs signs = Signs.of(holding.excess());
+                list(new StuckItem(
+                        key, stream.tenantId, stream.place, stream.stats, stats, signs, DeferredBacklog.NONE));
+            }
         }
 
         private void judgeQueue(Visit queue, @Nullable ConsumerBacklog backlog, long nowMs) {

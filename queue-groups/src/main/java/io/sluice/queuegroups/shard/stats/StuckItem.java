@@ -42,6 +42,11 @@ record StuckItem(
         Signs(boolean stuck, boolean unattended, long hungMs, boolean paused, Incidents recent) {
             this(stuck, unattended, hungMs, paused, recent, ExcessRetention.NONE);
         }
+
+        /** Returns the signs of a reader that only keeps messages beyond the retention. */
+        static Signs of(ExcessRetention excess) {
+            return new Signs(NONE.stuck, NONE.unattended, NONE.hungMs, NONE.paused, NONE.recent, excess);
+        }
     }
 
     /**

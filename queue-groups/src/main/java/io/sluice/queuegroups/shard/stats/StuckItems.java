@@ -5,6 +5,7 @@ import io.sluice.metrics.Events;
 import io.sluice.metrics.Meters;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Partitions;
+import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.shard.stats.StuckItem.Key;
@@ -104,9 +105,13 @@ public final class StuckItems {
     void reportExcess(StuckItem item) {
         String queue = Partitions.plain(item.place().address());
         String subscription = item.key().subscription();
-        String text = "Subscription " + subscription + " of " + queue + " has not acked messages that are beyond the"
-                + " stream's retention, so keepUnacked keeps them. Consume them, or seek or delete the subscription,"
-                + " before the storage quota refuses publishers.";
+        String text = GroupFloor.isHolder(subscription)
+                ? "The " + subscription + " has not committed messages of " + queue + " that are beyond the stream's"
+                        + " retention, so keepUnacked keeps them. Consume them, or reset or delete the group's offsets,"
+                        + " before the storage quota refuses publishers."
+                : "Subscription " + subscription + " of " + queue + " has not acked messages that are beyond the"
+                        + " stream's retention, so keepUnacked keeps them. Consume them, or seek or delete the"
+                        + " subscription, before the storage quota refuses publishers.";
         events.happened(
                 Event.Kind.RETENTION_HELD,
                 tenants.name(item.tenantId()),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerMode;
+import io.sluice.protocol.ConsumerRank;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
@@ -31,6 +32,7 @@ import io.sluice.queuegroups.Golden;
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.command.HoldGroupCommand.Step;
@@ -346,6 +348,29 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(new GatewaySilentCommand(65_535, 1, true));
     }
 
+    private static Payload settingFloors() {
+        return new SetFloorsCommand(1, true, List.of(new SetFloorsCommand.Item(2, new GroupFloor(3, "g"))));
+    }
+
+    @Test
+    void theCommandThatSetsFloorsReadsWhatItWrites() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(settingFloors());
+    }
+
+    @Test
+    void aSubscribeWithARankReadsWhatItWrites() throws ReflectiveOperationException {
+        Payload ranked = new SubscribeCommand(1, 2, 3, SubscriptionSpec.NONE.withRank(new ConsumerRank(-4, 5)), "k");
+        assertThat(ranked.layout()).isEqualTo(7);
+        eachPayloadReadsWhatItWrites(ranked);
+    }
+
+    @Test
+    void theSettlementsOfATimedOutConsumerReadWhatTheyWrite() throws ReflectiveOperationException {
+        for (TimeoutState state : List.of(TimeoutState.RESPONSIVE, TimeoutState.SILENT)) {
+            eachPayloadReadsWhatItWrites(new SettleCommand(1, 2, 3, List.of(), null, state));
+        }
+    }
+
     @Test
     void theCommandThatPausesWorkReadsWhatItWrites() throws ReflectiveOperationException {
         eachPayloadReadsWhatItWrites(new PauseWorkCommand(1, true));
@@ -386,6 +411,8 @@ class CommandLayoutsTest {
                 new GrantUnackedCommand(1, 2),
                 new SettleReceiptsCommand(List.of(
                         new SettleReceiptsCommand.Settlement(1, 9, 2, 5, SettleReceiptsCommand.Action.KEEP, 3))),
+                new SettleReceiptsCommand(List.of(
+                        new SettleReceiptsCommand.Settlement(1, 9, 2, 5, SettleReceiptsCommand.Action.RENEW, 3))),
                 new DetachConsumerCommand(0, 2, true, false, 0, Standing.BEHIND, 0),
                 new DetachConsumerCommand(1, 2, false, false, 3, Standing.BEHIND, 4),
                 new TimeOutCommand(1, 2, true, false),
@@ -451,6 +478,7 @@ class CommandLayoutsTest {
                         ofAddedPartitions(),
                         Stream.<Payload>of(new LimitAbsentSessionsCommand(1, 2)),
                         ofLinks(),
+                        Stream.of(settingFloors()),
                         ofModes(),
                         Stream.of(evicting()),
                         ofDeferredMessages(),
@@ -474,7 +502,7 @@ class CommandLayoutsTest {
         assertThat(names(Outcome.values())).as("SETTLE").isEqualTo("ACK REQUEUE DISCARD RELEASE");
         assertThat(names(SettleReceiptsCommand.Action.values()))
                 .as("SETTLE_RECEIPTS")
-                .isEqualTo("ACK REQUEUE DISCARD RELEASE EXTEND KEEP");
+                .isEqualTo("ACK REQUEUE DISCARD RELEASE EXTEND KEEP RENEW");
         assertThat(names(RestoreMessagesCommand.State.values()))
                 .as("RESTORE_MESSAGES")
                 .isEqualTo("RETURNED READY DELAYED");

@@ -56,10 +56,8 @@ final class CommandHeapTest {
                     MARKED,
                     LEAVE_GROUP,
                     FORGET_IMPORT -> "It only removes state.";
-            case CHANGE_SUBSCRIPTION,
-                    SET_MODE,
-                    SEEK,
-                    HOLD_EXPIRY,
+            case CHANGE_SUBSCRIPTION, SET_MODE, SEEK -> "It changes a subscription that is charged already.";
+            case HOLD_EXPIRY,
                     EXPECT_LOCKOUT,
                     RESTORE_COUNTERS,
                     CLOSE_PRODUCER,
@@ -73,6 +71,7 @@ final class CommandHeapTest {
                     SUSPEND_GROUP,
                     GRANT_UNACKED,
                     PAUSE_WORK,
+                    SET_FLOORS,
                     HOLD_GROUP -> "It changes a fixed number of fields of something that is charged already.";
             case DECIDE ->
                 "It replaces a message that a PUBLISH was charged for by one of a limited number of outcomes.";

@@ -1,7 +1,9 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
 import io.sluice.queuegroups.api.ExcessRetention;
+import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
@@ -16,7 +18,8 @@ import java.util.TreeMap;
  * Each of them has a <em>floor</em> in its message list, at the lowest position that it has not read or not settled.
  * Retention removes only the messages before the lowest floor.
  *
- * <p>The floors are derived from the subscriptions, so no snapshot has them. This class has no state of its own.
+ * <p>The floors are derived from the subscriptions, so no snapshot has them. The consumer groups of Kafka and
+ * RocketMQ share one further floor, the {@link PlacedFloor}. This class has no state of its own.
  *
  * <p><em>Invariants:</em> between two commands, every floor is exact; otherwise a replica that has read a snapshot
  * would remove other messages. Within a command, a floor may be too low, but never too high while messages are removed.
@@ -80,12 +83,39 @@ public record RetentionFloors(TopicSubscriptions subscriptions, TopicMessageList
                 .sum();
     }
 
-    /** Returns what the slowest durable subscription of each list keeps beyond the retention. Changes nothing. */
+    /** Returns what the slowest reader of each list keeps beyond the retention. Changes nothing. */
     public List<ExcessRetention> ofSlowest(long nowMs) {
         return lists.readOnly().stream()
                 .filter(list -> list.extras.lowestFloor() != NONE)
-                .map(list -> excessOf(subscriptions.get(list.extras.slowestSubscriptionId()), countBeyond(list, nowMs)))
+                .map(list -> list.extras.lowestFloor() < list.extras.lowestSubscriptionFloor()
+                        ? excessOfGroup(list, nowMs)
+                        : excessOf(subscriptions.get(list.extras.slowestSubscriptionId()), countBeyond(list, nowMs)))
                 .toList();
+    }
+
+    /** Returns what the slowest consumer group of a stream keeps beyond the retention. Changes nothing. */
+    public static ExcessRetention excessOfGroup(TopicMessageList list, long nowMs) {
+        GroupFloor floor = list.extras.groupFloor();
+        return floor.offset() == NONE
+                ? ExcessRetention.NONE
+                : excessOf(list, floor.holder(), floor.offset(), countBeyond(list, nowMs));
+    }
+
+    /** Returns the slowest consumer group of a stream as if it were a subscription. The stream must have one. */
+    public static SubscriptionStats statsOfGroup(TopicMessageList list) {
+        GroupFloor floor = list.extras.groupFloor();
+        long lag = list.ready.messages() - countBefore(list, floor.offset());
+        return new SubscriptionStats(
+                floor.holder(),
+                /* filter= */ "",
+                /* durable= */ true,
+                /* paused= */ false,
+                /* consumers= */ 0,
+                lag,
+                estimateBytes(list, lag),
+                /* oldestAgeMs= */ 0,
+                /* unacked= */ 0,
+                /* missed= */ 0);
     }
 
     /** Returns what these subscriptions keep beyond the retention, by name, without those that keep nothing there. */
@@ -104,13 +134,16 @@ public record RetentionFloors(TopicSubscriptions subscriptions, TopicMessageList
 
     private static ExcessRetention excessOf(TopicSubscription subscription, long beyondCount) {
         TopicMessageList list = subscription.list;
-        long count = beyondCount == 0 ? 0 : beyondCount - countBefore(list, list.extras.floorOf(subscription.id()));
-        return count <= 0
-                ? ExcessRetention.NONE
-                : new ExcessRetention(
-                        subscription.name,
-                        count,
-                        Math.round((double) list.ready.bytes() * count / list.ready.messages()));
+        return excessOf(list, subscription.name, list.extras.floorOf(subscription.id()), beyondCount);
+    }
+
+    private static ExcessRetention excessOf(TopicMessageList list, String holder, long floor, long beyondCount) {
+        long count = beyondCount == 0 ? 0 : beyondCount - countBefore(list, floor);
+        return count <= 0 ? ExcessRetention.NONE : new ExcessRetention(holder, count, estimateBytes(list, count));
+    }
+
+    private static long estimateBytes(TopicMessageList list, long count) {
+        return Math.round((double) list.ready.bytes() * count / list.ready.messages());
     }
 
     /** Returns how many of the list's ready messages its retention would remove without the floors. */

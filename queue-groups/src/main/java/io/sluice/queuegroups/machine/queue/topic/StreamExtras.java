@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.machine.state.DueTimes;
 import io.sluice.queuegroups.machine.state.StateReader;
@@ -27,6 +28,7 @@ public final class StreamExtras {
     private static final int HAS_TIMES = 2;
     private static final int TRANSACTED = 4;
     private static final int HAS_ABORTED = 8;
+    private static final int HAS_GROUP_FLOOR = 16;
 
     private final TopicMessageList messageList;
     private final MessageList ready;
@@ -48,6 +50,9 @@ public final class StreamExtras {
      * times finds the lowest position just as well.
      */
     private @Nullable DueTimes floors;
+
+    /** It is placed before {@code keepUnacked} is switched on, and has no effect until then. */
+    private PlacedFloor placed = PlacedFloor.NONE;
 
     StreamExtras(TopicMessageList messageList) {
         this.messageList = messageList;
@@ -89,12 +94,35 @@ public final class StreamExtras {
 
     /** Returns the position from which on retention must remove no message, or {@link RetentionFloors#NONE}. */
     long lowestFloor() {
+        long ofSubscriptions = lowestSubscriptionFloor();
+        return placed.isNone() || !messageList.definition().keepsUnacked()
+                ? ofSubscriptions
+                : Math.min(ofSubscriptions, placed.floor().offset());
+    }
+
+    long lowestSubscriptionFloor() {
         return floors == null ? RetentionFloors.NONE : floors.nextMs();
     }
 
-    /** Returns the id of the oldest subscription that has the lowest floor. The list must have a floor. */
+    /** Returns the id of the oldest subscription that has the lowest floor. A subscription must have a floor. */
     long slowestSubscriptionId() {
-        return Objects.requireNonNull(floors).dueBy(lowestFloor(), 1).getLong(0);
+        return Objects.requireNonNull(floors)
+                .dueBy(lowestSubscriptionFloor(), 1)
+                .getLong(0);
+    }
+
+    /** Returns the floor of the slowest consumer group. */
+    public GroupFloor groupFloor() {
+        return placed.floor();
+    }
+
+    /** Applies one item of a SET_FLOORS. */
+    public void placeFloor(GroupFloor floor, long readMs, boolean complete) {
+        placed = placed.after(floor, readMs, complete, messageList.context.nowMs());
+    }
+
+    void removeGroupFloor() {
+        placed = PlacedFloor.NONE;
     }
 
     int floorCount() {
@@ -214,6 +242,7 @@ public final class StreamExtras {
     long heapBytes() {
         return (times == null ? 0 : times.heapBytes())
                 + (long) RetentionFloors.HEAP_BYTES * floorCount()
+                + placed.heapBytes()
                 + (compaction == null ? 0 : Compaction.HEAP_BYTES)
                 + (aborted == null ? 0 : aborted.heapBytes());
     }
@@ -234,6 +263,7 @@ public final class StreamExtras {
     int flags() {
         return (times == null ? 0 : HAS_TIMES)
                 | (transactedFrom == 0 ? 0 : TRANSACTED)
+                | (placed.isNone() ? 0 : HAS_GROUP_FLOOR)
                 | (aborted == null ? 0 : HAS_ABORTED);
     }
 
@@ -248,6 +278,9 @@ public final class StreamExtras {
             compaction.write(out);
         }
         withAborted(list -> list.write(out));
+        if (!placed.isNone()) {
+            placed.write(out);
+        }
     }
 
     void read(StateReader in, int flags) {
@@ -259,5 +292,6 @@ public final class StreamExtras {
         aborted = (flags & HAS_ABORTED) == 0
                 ? null
                 : new AbortedRecords(messageList, MessageList.read(in, messageList.context.ledger()));
+        placed = (flags & HAS_GROUP_FLOOR) == 0 ? PlacedFloor.NONE : PlacedFloor.read(in);
     }
 }

@@ -164,6 +164,11 @@ public final class TopicMessageList {
         return totals.definition();
     }
 
+    /** Returns whether the queue's option {@code paused} stops deliveries. */
+    public boolean isPaused() {
+        return definition().paused();
+    }
+
     /** Returns whether this is the unfiltered list of a stream, which keeps messages after they were read. */
     boolean retains() {
         return definition().isStream() && match.isAll();
@@ -285,6 +290,9 @@ public final class TopicMessageList {
      */
     public void applyDefinition() {
         extras.updateCompaction();
+        if (!definition().keepsUnacked()) {
+            extras.removeGroupFloor();
+        }
         delayed.redefine(context.nowMs(), definition().delayMs());
         shrinking = context.shard().has(FormatFeature.STEPWISE_SHRINKING) && ListCapacity.dropsOldest(this);
         shrinking &= ListCapacity.hasOverflow(this);
