@@ -38,7 +38,8 @@ record Adapters(
                 tenants.directory(),
                 tenants.queueAdmin(),
                 clock::nowMs,
-                config.sqs().publicUrl()));
+                config.sqs().publicUrl(),
+                tenants.storageKeys()::isEnabled));
         for (BrokerProtocol protocol : BrokerProtocol.values()) {
             all.addAll(adaptersOf(protocol, ports));
         }

@@ -33,6 +33,7 @@ import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
 import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.lists.HeapList;
+import io.sluice.tenantmanager.lists.IgnoredSettingList;
 import io.sluice.tenantmanager.lists.KeyUseList;
 import io.sluice.tenantmanager.lists.LinkList;
 import io.sluice.tenantmanager.lists.NodeLists;
@@ -105,6 +106,7 @@ public final class TenantManager implements AutoCloseable {
     private final ConnectionList connections;
     private final KeyUseList keyUse;
     private final EventList events;
+    private final IgnoredSettingList ignoredSettings;
     private final TraceList traces;
     private final VersionList versions;
     private final HeapList heap;
@@ -144,6 +146,8 @@ public final class TenantManager implements AutoCloseable {
         samples.onSample(usage::sampled);
         this.connections = new ConnectionList(lists, parts.cluster().self());
         this.events = new EventList(lists, parts.meters().events());
+        this.ignoredSettings =
+                new IgnoredSettingList(lists, parts.meters().events().ignoredSettings());
         this.traces = new TraceList(lists, parts.cluster().self());
         this.versions = new VersionList(lists);
         heap.serve(parts.meters());
@@ -456,6 +460,7 @@ public final class TenantManager implements AutoCloseable {
                 usage,
                 connections,
                 events,
+                ignoredSettings,
                 traces,
                 new LinkList(lists),
                 new GroupMemberList(lists),

@@ -970,6 +970,19 @@ paths:
           $ref: "#/components/responses/EventPage"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/ignored-settings:
+    get:
+      operationId: listIgnoredSettings
+      x-permission: tenant
+      summary: List the settings that a tenant's clients have sent, but that have no effect
+      description: A report stays for 7 days after the last use of its setting, or until its node restarts.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      responses:
+        "200":
+          $ref: "#/components/responses/IgnoredSettings"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups:
     get:
       operationId: listGroups
@@ -3682,6 +3695,12 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/EventPage"
+    IgnoredSettings:
+      description: All reports, sorted by protocol and setting.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/IgnoredSettings"
     Redriven:
       description: The number of messages that the redrive sends.
       content:
@@ -4951,8 +4970,8 @@ components:
         keepUnacked:
           type: boolean
           description: >-
-            Whether the retention of a stream spares the messages that a durable subscription has not acked. It excludes
-            `compact`, and needs format version 6.
+            Whether the retention of a stream spares the messages that a durable subscription has not acked, or that a
+            consumer group has not committed. It excludes `compact`, and needs format version 6.
         compact:
           $ref: "#/components/schemas/Compact"
         tombstoneMs:
@@ -4970,6 +4989,9 @@ components:
           description: The name that clients of another protocol use. The name of the queue must be derived from it.
         stickyKeys:
           $ref: "#/components/schemas/StickyKeys"
+        balanceKeys:
+          type: boolean
+          description: With `stickyKeys`, a new consumer gets an equal share of the other consumers' message keys.
         outcomeRule:
           type: string
           description: >-
@@ -5452,6 +5474,8 @@ components:
           type: string
         done:
           type: string
+        warnings:
+          $ref: "#/components/schemas/Warnings"
     Poison:
       type: string
       x-extensible-enum: [stay, dead-letter]
@@ -6744,8 +6768,8 @@ components:
           type: integer
           format: int64
           description: >-
-            In a stream with `keepUnacked`, the messages beyond its retention that stay for durable subscriptions.
-            Absent if none.
+            In a stream with `keepUnacked`, the messages beyond its retention that stay for durable subscriptions or
+            consumer groups. Absent if none.
         heldBytes:
           readOnly: true
           type: integer
@@ -6754,7 +6778,9 @@ components:
         heldBy:
           readOnly: true
           type: string
-          description: The subscription that retains the most of `heldBytes`. Absent if none.
+          description: >-
+            The subscription that retains the most of `heldBytes`, or `consumer group` and the id of such a group.
+            Absent if none.
         uncompacted:
           readOnly: true
           type: integer
@@ -7162,16 +7188,23 @@ components:
                 description: The consumer's maximum number of unacked messages.
                 type: integer
                 format: int64
+              priority:
+                description: The consumer gets messages only while none with a higher priority can take them.
+                type: integer
+                format: int64
               unacked:
                 description: Messages that were delivered to the consumer over this connection and are not yet acked.
                 type: integer
                 format: int64
+              timedOut:
+                description: Present if the consumer has missed an ack timeout, and gets nothing until it settles.
+                type: boolean
         heldBy:
           description: >-
             Why the client is waiting now. `acks`: a consumer has reached its prefetch and does not ack. `reading`: the
             client does not read from its connection. `memory`: the node is short of memory for clients. Any other value
-            is a rate limit of the tenant, such as `publish.messagesPerSecond`, that has throttled within the last
-            second.
+            is a limit of the tenant, such as `publish.messagesPerSecond` or `unackedMessages`, that has throttled
+            within the last second.
           type: array
           items:
             type: string
@@ -7212,6 +7245,7 @@ components:
         - prepared-parked
         - retention-held
         - work-paused
+        - setting-ignored
         - dead-letters-refused
         - forwarding-stalled
         - link-stalled
@@ -7335,6 +7369,57 @@ components:
         next:
           description: "`before` for the next page; null on the last one."
           type: ["string", "null"]
+    IgnoredSettings:
+      type: object
+      additionalProperties: true
+      required: [settings, complete]
+      properties:
+        settings:
+          type: array
+          items:
+            $ref: "#/components/schemas/IgnoredSetting"
+        complete:
+          description: False if a node did not respond, so that its reports are missing.
+          type: boolean
+    IgnoredSetting:
+      description: The uses of one setting with one API key and queue.
+      type: object
+      additionalProperties: true
+      required: [protocol, scope, setting, remedy, queue, key, client, address, time, until, count]
+      properties:
+        protocol:
+          type: string
+        scope:
+          description: The kind of the setting, such as `queue argument`.
+          type: string
+        setting:
+          type: string
+        remedy:
+          description: What happens instead, and what you can do.
+          type: string
+        queue:
+          description: The queue, topic or exchange that the setting concerns, or empty.
+          type: string
+        key:
+          description: The name of the API key or login rule. Empty if this report counts further keys and queues.
+          type: string
+        client:
+          description: The name that the latest client gave itself, or empty.
+          type: string
+        address:
+          description: The IP address of the latest client, or empty.
+          type: string
+        time:
+          description: The first use.
+          type: string
+          format: date-time
+        until:
+          description: The last use.
+          type: string
+          format: date-time
+        count:
+          type: integer
+          format: int64
     Positions:
       description: The positions of messages, as `GET …/messages` shows them.
       type: array
@@ -8184,8 +8269,9 @@ components:
     SubscriptionMode:
       description: >-
         How a subscription divides its messages. `shared`: each message goes to any consumer. `single`: one consumer in
-        each partition gets the messages in strict order. `keyed`: each message key stays with one consumer. `default`:
-        the queue's options `consumerMode`, `orderByKey` and `stickyKeys` apply.
+        each partition gets the messages in strict order. `keyed`: each message key stays with one consumer, until a
+        new consumer gets its share of the keys. `default`: the queue's options `consumerMode`, `orderByKey`
+        and `stickyKeys` apply.
       type: string
       x-extensible-enum: [default, shared, single, keyed]
     SubscriptionModeChange:

@@ -12,6 +12,7 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.spi.TokenSource;
 import java.util.ArrayList;
@@ -125,8 +126,9 @@ public final class AdmissionControl implements Admission {
         gates.forEach((tenantId, gate) -> {
             long connections = gate.quotas().connectionsHere();
             long reserved = gate.quotas().reservedHere();
-            if (connections > 0 || reserved > 0) {
-                tenants.add(new NodeUsage.Tenant(tenantId, connections, reserved));
+            UnackedCounts.Values counts = gate.unackedCounts().here();
+            if (connections > 0 || reserved > 0 || counts.waiting() > 0) {
+                tenants.add(new NodeUsage.Tenant(tenantId, connections, reserved, counts));
             }
         });
         return new NodeUsage(self, tenants);

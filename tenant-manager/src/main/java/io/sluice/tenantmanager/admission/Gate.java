@@ -5,6 +5,7 @@ import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.PublishDebt;
 import io.sluice.tenantmanager.api.RuleGates;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.spi.TokenSource;
@@ -353,6 +354,11 @@ final class Gate implements TenantGate {
     }
 
     @Override
+    public UnackedCounts unackedCounts() {
+        return quotas.unackedCounts;
+    }
+
+    @Override
     public void awaitsUnacked() {
         meters.refused(LimitName.UNACKED_MESSAGES.label());
     }
@@ -372,7 +378,7 @@ final class Gate implements TenantGate {
     @Override
     public long pullRoom() {
         long max = buckets.limits().unackedMessages();
-        return max < 0 ? Long.MAX_VALUE : Math.max(1, max - quotas.unackedByShards());
+        return max < 0 ? Long.MAX_VALUE : Math.max(1, quotas.pullCapacity(max));
     }
 
     /** Returns the refusal for a deleted or suspended tenant, or null. */

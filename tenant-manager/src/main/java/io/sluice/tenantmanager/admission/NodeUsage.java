@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.admission;
 
+import io.sluice.tenantmanager.api.UnackedCounts;
 import java.util.List;
 
 /**
@@ -15,5 +16,5 @@ record NodeUsage(String node, List<Tenant> tenants) {
      * @param reservedUnacked the messages that the node has sent to the tenant's consumers, and that they have not
      *     settled
      */
-    record Tenant(long tenantId, long connections, long reservedUnacked) {}
+    record Tenant(long tenantId, long connections, long reservedUnacked, UnackedCounts.Values unackedCounts) {}
 }

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.admission;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.Limits;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import java.util.Map;
@@ -27,7 +28,9 @@ final class Quotas {
 
     /** The remedy is short, because adapters put the whole refusal into an event of at most 300 characters. */
     private static final String STORAGE_REMEDY = "consume, purge or raise the limit; for a stream, lower its retention"
-            + " or, if it shows heldBy, consume that subscription";
+            + " or, if it shows heldBy, let that consumer catch up";
+
+    final UnackedCounts unackedCounts = new UnackedCounts();
 
     private final String tenant;
     private final GateMeters meters;
@@ -58,6 +61,7 @@ final class Quotas {
 
     void reported(ReportedUsage now) {
         reported = now;
+        unackedCounts.reported(now.unackedCountsElsewhere());
     }
 
     /** Client connections to this node. */
@@ -167,9 +171,24 @@ final class Quotas {
         return granted;
     }
 
-    /** Returns the tenant's checked-out messages, including those of pull receives and those that wait in gateways. */
+    /** Returns the messages that count towards the quota, including those of pull receives. */
     long checkedOut() {
-        return Math.max(estimateConsumerUnacked(), reported.unackedMessages());
+        return Math.max(estimateConsumerUnacked(), reportedAsSent());
+    }
+
+    /** Returns the shards' unacked messages, without those that wait in gateways, for example for a rate. */
+    private long reportedAsSent() {
+        return Math.max(0, reported.unackedMessages() - unackedCounts.total().waiting());
+    }
+
+    /**
+     * Returns how many more messages pull receives may take: what is left of the quota, or else of their reserve.
+     * Unacked messages that no gateway counts are assumed to be those of pull receives.
+     */
+    long pullCapacity(long max) {
+        long used = reportedAsSent();
+        long pulled = Math.max(0, used - unackedByGateways());
+        return Math.max(max - used, max / UnackedCounts.RESERVE_DIVISOR - pulled);
     }
 
     /**
@@ -191,9 +210,9 @@ final class Quotas {
 
     Verdict checkUnacked(Limits limits) {
         long max = limits.unackedMessages();
-        long used = reported.unackedMessages();
+        long used = reportedAsSent();
         rules.observe(LimitName.UNACKED_MESSAGES, used + 1);
-        return max >= 0 && used >= max
+        return max >= 0 && pullCapacity(max) <= 0
                 ? refuse("unackedMessages", max, used, "settle messages, or raise the limit")
                 : Verdict.ADMITTED;
     }

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.admission;
 
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.ShardUsage;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,8 @@ import java.util.List;
  * and a node's with {@code u16 length, name, u32 count}. Each tenant then has a {@code u64 id} and two {@code u64}
  * values: stored bytes and unacked messages for a shard, connections and unacked messages for a node. If any tenant of
  * a shard has {@link TenantCounts}, the counts of all tenants follow; releases that do not support format version 4
- * ignore them.
+ * ignore them. Likewise, if any tenant of a node has {@link UnackedCounts}, three {@code u64} values follow for each
+ * tenant: consumers, borrowed messages and waiting messages. Releases before format version 7 ignore those.
  */
 final class UsageCodec {
     static final byte VERSION = 1;
@@ -52,6 +54,12 @@ final class UsageCodec {
                 .forEach(tenant -> out.appendLong(tenant.tenantId())
                         .appendLong(tenant.connections())
                         .appendLong(tenant.reservedUnacked()));
+        if (usage.tenants().stream().anyMatch(tenant -> !tenant.unackedCounts().equals(UnackedCounts.Values.NONE))) {
+            for (NodeUsage.Tenant tenant : usage.tenants()) {
+                UnackedCounts.Values counts = tenant.unackedCounts();
+                out.appendLong(counts.consumers()).appendLong(counts.borrowed()).appendLong(counts.waiting());
+            }
+        }
         return out;
     }
 
@@ -77,10 +85,14 @@ final class UsageCodec {
         int length = in.getUnsignedShort(2);
         String name = in.getString(4, 4 + length);
         int count = in.getInt(4 + length);
+        ByteBuffer rest = ByteBuffer.wrap(in.getBytes(8 + length + count * TENANT_BYTES, in.length()));
         List<NodeUsage.Tenant> tenants = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int at = 8 + length + i * TENANT_BYTES;
-            tenants.add(new NodeUsage.Tenant(in.getLong(at), in.getLong(at + 8), in.getLong(at + 16)));
+            UnackedCounts.Values counts = rest.hasRemaining()
+                    ? new UnackedCounts.Values(rest.getLong(), rest.getLong(), rest.getLong())
+                    : UnackedCounts.Values.NONE;
+            tenants.add(new NodeUsage.Tenant(in.getLong(at), in.getLong(at + 8), in.getLong(at + 16), counts));
         }
         return new NodeUsage(name, tenants);
     }

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.admission;
 
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.ShardUsage;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -66,12 +67,16 @@ final class UsageReports {
         }
         long connections = 0;
         long reserved = 0;
+        UnackedCounts.Values elsewhere = UnackedCounts.Values.NONE;
         for (Received node : nodes.values()) {
             NodeUsage.Tenant tenant = node.tenants().get(tenantId);
-            connections += tenant == null ? 0 : tenant.connections();
-            reserved += tenant == null ? 0 : tenant.reservedUnacked();
+            if (tenant != null) {
+                connections += tenant.connections();
+                reserved += tenant.reservedUnacked();
+                elsewhere = elsewhere.plus(tenant.unackedCounts());
+            }
         }
-        return new ReportedUsage(storage, unacked, connections, reserved, Map.copyOf(counts));
+        return new ReportedUsage(storage, unacked, connections, reserved, elsewhere, Map.copyOf(counts));
     }
 
     private static Set<Long> both(Set<Long> some, Set<Long> others) {

@@ -213,6 +213,11 @@ public interface Admission {
             return count;
         }
 
+        /** Returns the counts by which gateways divide the quota of unacked messages among the tenant's consumers. */
+        default UnackedCounts unackedCounts() {
+            return new UnackedCounts();
+        }
+
         /** Returns how many more messages the shards may deliver. It is not positive if the quota is used up. */
         default long unackedRoom() {
             return Integer.MAX_VALUE;
@@ -225,7 +230,8 @@ public interface Admission {
 
         /**
          * Checks whether a pull request may get messages. Such messages are not counted by {@link #takeUnacked}, so the
-         * check uses the number of unacked messages that the shards last reported.
+         * check uses the number of unacked messages that the shards last reported. Pull requests have a reserve, which
+         * consumers cannot use up.
          */
         Verdict checkUnacked();
 

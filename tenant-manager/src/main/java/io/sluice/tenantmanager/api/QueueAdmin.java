@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,6 +140,16 @@ public interface QueueAdmin {
     /** Lists all consumer groups of a queue group, which need not exist. The caller checks permissions. */
     default Future<ConsumerGroupList> consumerGroups(Caller caller, String group) {
         return Future.succeededFuture(new ConsumerGroupList(Verdict.ADMITTED, List.of()));
+    }
+
+    /**
+     * Makes streams with {@code keepUnacked} retain what the stored offsets of one consumer group need. It counts as no
+     * operation, and completes on any thread. If it fails, the periodic upkeep does the same later.
+     *
+     * @param groupId the home group, which stores the consumer group
+     */
+    default Future<Void> retainFor(long groupId, String consumerGroup, Set<String> streams) {
+        return Future.succeededFuture();
     }
 
     /**

@@ -68,14 +68,22 @@ public final class ConnectionList {
         return rows;
     }
 
+    /** Omits the optional fields that have their default values. */
+    private static JsonObject describe(NodeClients.Consumer consumer) {
+        JsonObject fields = new JsonObject()
+                .put("queue", consumer.queue())
+                .put("prefetch", consumer.prefetch())
+                .put("unacked", consumer.unacked());
+        if (consumer.priority() != 0) {
+            fields.put("priority", consumer.priority());
+        }
+        return consumer.timedOut() ? fields.put("timedOut", true) : fields;
+    }
+
     private JsonObject row(NodeClients.Client client) {
         NodeClients.Activity activity = client.activity();
         JsonArray consumers = new JsonArray();
-        activity.consuming()
-                .forEach(consumer -> consumers.add(new JsonObject()
-                        .put("queue", consumer.queue())
-                        .put("prefetch", consumer.prefetch())
-                        .put("unacked", consumer.unacked())));
+        activity.consuming().forEach(consumer -> consumers.add(describe(consumer)));
         JsonObject row = new JsonObject()
                 .put("id", client.id())
                 .put("node", self)

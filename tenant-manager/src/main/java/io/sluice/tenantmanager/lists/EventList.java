@@ -41,12 +41,17 @@ public final class EventList {
             Event.Kind.FORWARDING_STALLED,
             Event.Kind.PREPARED_PARKED,
             Event.Kind.FORWARDING_STALLED,
-            Event.Kind.WORK_PAUSED,
-            Event.Kind.FORWARDING_STALLED,
             Event.Kind.RETENTION_HELD,
             Event.Kind.FORWARDING_STALLED,
             Event.Kind.LINK_GAP,
             Event.Kind.MESSAGES_DROPPED);
+
+    /** The substitutes for kinds that nodes of format 6 lack. */
+    private static final Map<Event.Kind, Event.Kind> IN_FORMAT_6 = Map.of(
+            Event.Kind.WORK_PAUSED,
+            Event.Kind.FORWARDING_STALLED,
+            Event.Kind.SETTING_IGNORED,
+            Event.Kind.CLIENT_REFUSED);
 
     private final NodeLists lists;
 
@@ -90,14 +95,18 @@ public final class EventList {
     }
 
     private static JsonObject row(Event event) {
-        Event.Kind inFormat4 = IN_FORMAT_4.getOrDefault(event.kind(), event.kind());
+        Event.Kind inFormat6 = IN_FORMAT_6.getOrDefault(event.kind(), event.kind());
+        Event.Kind inFormat4 = IN_FORMAT_4.getOrDefault(inFormat6, inFormat6);
         Event.Kind inFormat3 = IN_FORMAT_3.getOrDefault(inFormat4, inFormat4);
         JsonObject row = JsonObject.of("kind", inFormat3.label());
         if (inFormat4 != inFormat3) {
             row.put("kindInFormat4", inFormat4.label());
         }
-        if (event.kind() != inFormat4) {
-            row.put("kindInFormat6", event.kind().label());
+        if (inFormat6 != inFormat4) {
+            row.put("kindInFormat6", inFormat6.label());
+        }
+        if (event.kind() != inFormat6) {
+            row.put("kindInFormat7", event.kind().label());
         }
         return row.put("tenant", event.tenant())
                 .put("subject", event.subject())
@@ -108,7 +117,8 @@ public final class EventList {
     }
 
     private static Event event(JsonObject row) {
-        String label = row.getString("kindInFormat6", row.getString("kindInFormat4", row.getString("kind")));
+        String older = row.getString("kindInFormat6", row.getString("kindInFormat4", row.getString("kind")));
+        String label = row.getString("kindInFormat7", older);
         return new Event(
                 Event.Kind.valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_')),
                 row.getString("tenant"),

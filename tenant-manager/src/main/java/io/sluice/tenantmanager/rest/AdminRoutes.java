@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.metrics.IgnoredSettings;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.backup.Backups;
@@ -9,6 +10,7 @@ import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
 import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.lists.HeapList;
+import io.sluice.tenantmanager.lists.IgnoredSettingList;
 import io.sluice.tenantmanager.lists.LinkList;
 import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.lists.VersionList;
@@ -26,6 +28,7 @@ import io.sluice.tenantmanager.rest.identity.IdentityHandlers;
 import io.sluice.tenantmanager.rest.identity.KeyHandlers;
 import io.sluice.tenantmanager.rest.monitoring.ConnectionHandlers;
 import io.sluice.tenantmanager.rest.monitoring.EventHandlers;
+import io.sluice.tenantmanager.rest.monitoring.IgnoredSettingHandler;
 import io.sluice.tenantmanager.rest.monitoring.OverviewHandlers;
 import io.sluice.tenantmanager.rest.monitoring.TenantMetrics;
 import io.sluice.tenantmanager.rest.monitoring.UsageHandlers;
@@ -43,8 +46,10 @@ import io.sluice.tenantmanager.rest.queues.SubscriptionHandlers;
 import io.sluice.tenantmanager.rest.queues.TemporaryQueueDeletion;
 import io.sluice.tenantmanager.rest.queues.TraceHandlers;
 import io.sluice.tenantmanager.rest.queues.TransactionHandlers;
+import io.sluice.tenantmanager.rest.rabbit.ManagementSettings;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.GrowingBacklogs;
+import io.sluice.tenantmanager.rest.request.PendingReports;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.Request;
@@ -102,6 +107,7 @@ public final class AdminRoutes {
             UsageRecords usage,
             ConnectionList connections,
             EventList events,
+            IgnoredSettingList ignoredSettings,
             TraceList traces,
             LinkList links,
             GroupMemberList groupMembers,
@@ -135,7 +141,8 @@ public final class AdminRoutes {
         addTenants(handlers, tenants);
         addKeys(handlers, new KeyHandlers(control.state(), changes, control.secrets()));
         addGroups(handlers, groups);
-        new RoutingHandlers(control.state(), changes, shards).addTo(handlers);
+        var policySettings = new ManagementSettings(parts.meters().events().ignoredSettings());
+        new RoutingHandlers(control.state(), changes, shards, policySettings).addTo(handlers);
         new MessageHandlers(vertx, control, admission, shards, services.pages()).addTo(handlers);
         addShardState(handlers, control, changes, shards);
         RedriveArrivals arrivals = new RedriveArrivals(vertx, control.state(), shards);
@@ -151,17 +158,16 @@ public final class AdminRoutes {
         handlers.put("raiseVersion", versions::raise);
         addMonitoring(handlers, control.state(), services, parts);
         addConnections(handlers, new ConnectionHandlers(control.state(), changes, services.connections()));
-        EventHandlers events = new EventHandlers(control.state(), services.events());
-        handlers.put("listAllEvents", events::listAll);
-        handlers.put("listEvents", events::list);
         handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
         new UsageHandlers(control, services.usage()).addTo(handlers);
         new IdentityHandlers(control, changes).addTo(handlers);
         new ShareHandlers(control.state(), changes, shards, services.links()).addTo(handlers);
         new BackupHandlers(control.state(), changes, services.backups()).addTo(handlers);
         new EncryptionHandlers(control, changes, settings.secretBesideData()).addTo(handlers);
+        IgnoredSettings reports = parts.meters().events().ignoredSettings();
         Consumer<Request> age = request -> request.age(control.staleMs());
-        handlers.replaceAll((operation, handler) -> age.andThen(handler));
+        Consumer<Request> prepare = age.andThen(new PendingReports(reports)::enable);
+        handlers.replaceAll((operation, handler) -> prepare.andThen(handler));
         Failures failures = new Failures(settings.maxBodyBytes(), description.json());
         Router routes = contractRouter(vertx, description, handlers);
         return router(vertx, description.text(), routes, failures, beforeBody, settings.maxBodyBytes());
@@ -208,6 +214,10 @@ public final class AdminRoutes {
         handlers.put(
                 "getTenantMetrics",
                 new TenantMetrics(state, services.samples(), queues, parts.shards(), services.links())::scrape);
+        EventHandlers events = new EventHandlers(state, services.events());
+        handlers.put("listAllEvents", events::listAll);
+        handlers.put("listEvents", events::list);
+        handlers.put("listIgnoredSettings", new IgnoredSettingHandler(state, services.ignoredSettings())::list);
         handlers.put("getNow", now::now);
         handlers.put("getTenantNow", now::tenant);
         handlers.put("getHistory", now::history);

@@ -13,6 +13,9 @@ public interface NodeClients {
     /** The hold of a client whose consumers have used up their prefetch, because it does not ack. */
     String ACKS = "acks";
 
+    /** The hold of a client with a consumer that waits for its tenant's quota of unacked messages. */
+    String UNACKED_QUOTA = "unackedMessages";
+
     /** The hold of a client that does not read what the node sends. */
     String READING = "reading";
 
@@ -74,7 +77,7 @@ public interface NodeClients {
      * @param published messages a second
      * @param delivered messages a second
      * @param consuming the first few of its consumers
-     * @param heldBy its holds: the names of its tenant's rates, {@link #ACKS}, {@link #READING} or {@link #MEMORY}
+     * @param heldBy its holds: the names of its tenant's limits, {@link #ACKS}, {@link #READING} or {@link #MEMORY}
      */
     record Activity(
             double published,
@@ -89,8 +92,13 @@ public interface NodeClients {
      *
      * @param queue as {@code group/queue}
      * @param unacked the number of messages that it was sent and has not yet acked or rejected
+     * @param timedOut whether it has missed an ack timeout, and gets no messages until it settles one
      */
-    record Consumer(String queue, int prefetch, long unacked) {
+    record Consumer(String queue, int prefetch, long unacked, int priority, boolean timedOut) {
+        public Consumer(String queue, int prefetch, long unacked) {
+            this(queue, prefetch, unacked, /* priority= */ 0, /* timedOut= */ false);
+        }
+
         /** Returns whether the consumer has used up its prefetch, and so gets no more messages until it acks. */
         public boolean isFull() {
             return unacked > 0 && unacked >= prefetch;

@@ -11,6 +11,7 @@ import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.fakes.CountingMeters;
 import java.util.ArrayList;
@@ -111,6 +112,20 @@ class ClusterQuotaTest {
         assertThat(gate(1).takeUnacked(41, 0, 0)).isEqualTo(40);
         exchange(0, 1, 2);
         assertThat(nodes.get(2).usage(TENANT).reservedUnacked()).isEqualTo(100);
+    }
+
+    @Test
+    void consumersOfAllNodesDivideTheQuota() {
+        for (int node = 0; node < 2; node++) {
+            gate(node).takeUnacked(10, 0, 0);
+            gate(node).unackedCounts().addConsumers(1);
+            gate(node).unackedCounts().addBorrowed(2);
+            gate(node).unackedCounts().addWaiting(3);
+        }
+        exchange(0, 1, 2);
+        assertThat(List.of(gate(0), gate(2)))
+                .extracting(gate -> gate.unackedCounts().total())
+                .containsOnly(new UnackedCounts.Values(2, 4, 6));
     }
 
     @Test

@@ -326,6 +326,25 @@ class GateTest {
     }
 
     @Test
+    void pullReceivesHaveAQuarterOfTheQuotaBesideConsumers() {
+        TenantGate gate = gate(new Limits(null, null, null, null, null, -1, -1, -1, -1, -1, 100, false));
+        gate.takeUnacked(100, 0, 0);
+        admission.reportUsage(new ShardUsage(0, List.of(new ShardUsage.Tenant(1, 0, 105))));
+        assertThat(gate.checkUnacked()).isSameAs(Verdict.ADMITTED);
+        assertThat(gate.pullRoom()).isEqualTo(20);
+        admission.reportUsage(new ShardUsage(0, List.of(new ShardUsage.Tenant(1, 0, 125))));
+        assertThat(gate.checkUnacked()).isInstanceOf(Verdict.Refused.class);
+    }
+
+    @Test
+    void deliveriesThatWaitInAGatewayDoNotCount() {
+        TenantGate gate = gate(new Limits(null, null, null, null, null, -1, -1, -1, -1, -1, 100, false));
+        gate.unackedCounts().addWaiting(90);
+        admission.reportUsage(new ShardUsage(0, List.of(new ShardUsage.Tenant(1, 0, 100))));
+        assertThat(List.of(gate.unackedRoom(), gate.pullRoom())).containsOnly(90L);
+    }
+
+    @Test
     void storageIsRefusedByTheLastReport() {
         TenantGate gate = gate(new Limits(null, null, null, null, null, -1, -1, -1, 1_000, -1, -1, false));
         assertThat(gate.checkPublish(1, 1_000, 1_000)).isSameAs(Verdict.ADMITTED);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.ShardUsage;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ class GoldenUsageTest {
                 .map(line -> Buffer.buffer(HexFormat.of().parseHex(line)))
                 .toList();
         ShardUsage shard = new ShardUsage(7, List.of(new ShardUsage.Tenant(1, 2, 3)));
-        NodeUsage node = new NodeUsage("n1", List.of(new NodeUsage.Tenant(1, 2, 3)));
+        NodeUsage node = new NodeUsage("n1", List.of(new NodeUsage.Tenant(1, 2, 3, UnackedCounts.Values.NONE)));
 
         assertThat(golden).containsExactly(UsageCodec.write(shard), UsageCodec.write(node));
         assertThat(UsageCodec.shard(golden.get(0))).isEqualTo(shard);

@@ -27,9 +27,11 @@ import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MatchSurvey;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
+import io.sluice.queuegroups.api.NeededFloors;
 import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.PlacedFloors;
 import io.sluice.queuegroups.api.PolicyPage;
 import io.sluice.queuegroups.api.PolicyQuery;
 import io.sluice.queuegroups.api.QueueCounters;
@@ -116,6 +118,9 @@ public final class RecordingShards implements DataShards {
 
     /** By the id of the queue. */
     public volatile Map<Long, DurablePage> durables = Map.of();
+
+    public volatile Supplier<Future<NeededFloors>> neededFloors =
+            () -> Future.succeededFuture(new NeededFloors(0, List.of(), ""));
 
     public final List<ShardCommand> told = new CopyOnWriteArrayList<>();
 
@@ -407,6 +412,10 @@ public final class RecordingShards implements DataShards {
             return unless(failing, QueueSurvey.EMPTY);
         } else if (query instanceof UsePage.Query) {
             return unless(failing, UsePage.EMPTY);
+        } else if (query instanceof NeededFloors.Query) {
+            return neededFloors.get();
+        } else if (query instanceof PlacedFloors.Query) {
+            return Future.succeededFuture(new PlacedFloors(List.of()));
         } else if (query instanceof LocalsPage.Query) {
             return Future.succeededFuture(LocalsPage.EMPTY);
         } else if (query instanceof PolicyPage.Query) {
@@ -419,7 +428,12 @@ public final class RecordingShards implements DataShards {
         } else if (query instanceof DurablePage.Query asked) {
             return Future.succeededFuture(
                     durables.getOrDefault(asked.queueId(), new DurablePage(true, false, List.of(), "")));
-        } else if (query instanceof PolicyQuery) {
+        }
+        return fixedAnswer(shard, query);
+    }
+
+    private Future<?> fixedAnswer(int shard, Record query) {
+        if (query instanceof PolicyQuery) {
             return Future.succeededFuture(RoutingPage.of(Map.of(
                     0L,
                     new RoutingChange.PutPolicy(PolicySpec.of("short", "^p", "all", 0, Map.of("message-ttl", 5))))));

@@ -84,6 +84,7 @@ class DescriptionIT {
             "GET /connections?find=acme&limit=1",
             "GET /events?kind=node-lost&before=2030-01-31T12:00:00Z",
             "GET /tenants/acme/events?find=orders&limit=5",
+            "GET /tenants/acme/ignored-settings",
             "GET /tenants/acme/connections",
             "DELETE /tenants/acme/connections/" + SomeClients.FIRST,
             "PUT /tenants/acme/groups/orders {'queues':[{'name':'created'}]}",

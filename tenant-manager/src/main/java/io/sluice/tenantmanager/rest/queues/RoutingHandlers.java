@@ -14,6 +14,7 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.rabbit.ManagementSettings;
 import io.sluice.tenantmanager.rest.request.AssumptionBodies;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Request;
@@ -45,11 +46,14 @@ public final class RoutingHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
     private final DataShards shards;
+    private final ManagementSettings settings;
 
-    public RoutingHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
+    public RoutingHandlers(
+            ControlState state, ChangeResponder changes, DataShards shards, ManagementSettings settings) {
         this.state = state;
         this.changes = changes;
         this.shards = shards;
+        this.settings = settings;
     }
 
     public void addTo(Map<String, Consumer<Request>> handlers) {
@@ -156,6 +160,9 @@ public final class RoutingHandlers {
     private void change(Request request, RoutingChange change) {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = request.group(tenant);
+        if (change instanceof RoutingChange.PutPolicy put) {
+            settings.checkPolicy(request, tenant.name(), group, put.policy());
+        }
         changes.run(
                 request,
                 changes.inShards().routing().of(tenant, group, change, AssumptionBodies.read(request, state, tenant)),

@@ -23,7 +23,7 @@ import java.util.Optional;
  * Serves the policy routes of RabbitMQ's management API, which Sluice imitates; a vhost is one of the tenant's queue
  * groups. Changes are checked and audited like those of Sluice's own admin API.
  */
-record ManagedPolicies(DataShards shards, ChangeResponder changes) {
+record ManagedPolicies(DataShards shards, ChangeResponder changes, ManagementSettings settings) {
 
     Future<?> list(ManagementCall call) {
         return all(call)
@@ -39,7 +39,10 @@ record ManagedPolicies(DataShards shards, ChangeResponder changes) {
     }
 
     Future<?> put(ManagementCall call) {
-        RoutingChange change = new RoutingChange.PutPolicy(read(call));
+        PolicySpec policy = read(call);
+        settings.checkPolicyFields(call);
+        settings.checkPolicy(call.request(), call.tenant().name(), call.group(), policy);
+        RoutingChange change = new RoutingChange.PutPolicy(policy);
         return find(call).compose(earlier -> change(call, change, earlier.isPresent() ? 204 : 201));
     }
 

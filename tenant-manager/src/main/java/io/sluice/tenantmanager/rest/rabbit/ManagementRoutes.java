@@ -34,14 +34,15 @@ public final class ManagementRoutes {
     private final ClusterView cluster;
     private final ManagedQueues queues;
     private final ManagedPolicies policies;
+    private final ManagementSettings settings;
 
     public ManagementRoutes(
             ControlService control, TenantManagerEnvironment parts, Admission admission, ChangeRequests changes) {
         this.state = control.state();
         this.cluster = parts.cluster();
         this.queues = new ManagedQueues(parts.shards(), admission);
-
-        this.policies = new ManagedPolicies(parts.shards(), new ChangeResponder(changes));
+        this.settings = new ManagementSettings(parts.meters().events().ignoredSettings());
+        this.policies = new ManagedPolicies(parts.shards(), new ChangeResponder(changes), settings);
     }
 
     /**
@@ -86,7 +87,11 @@ public final class ManagementRoutes {
     private void serve(Route route, Function<ManagementCall, Future<?>> handler) {
         route.handler(ctx -> {
             Request request = new Request(ctx);
-            request.offLoop(() -> handler.apply(ManagementCall.of(request, state)))
+            request.offLoop(() -> {
+                        ManagementCall call = ManagementCall.of(request, state);
+                        settings.checkParameters(call);
+                        return handler.apply(call);
+                    })
                     .compose(answered -> answered)
                     .onFailure(request::fail);
         });

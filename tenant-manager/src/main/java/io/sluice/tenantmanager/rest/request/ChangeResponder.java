@@ -5,6 +5,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.change.ChangeOrder;
 import io.sluice.tenantmanager.service.change.ChangeRequests;
 import io.sluice.tenantmanager.service.change.ChangeRequests.Outcome;
@@ -147,13 +148,16 @@ public final class ChangeResponder {
     private void then(Request request, ChangeOrder order, long waitMs, Consumer<Outcome> made) {
         PerformOptions options = new PerformOptions(
                 request.dryRun(), request.isTrue("keepMessages"), /* reportsLosses= */ true, waitMs, safety(request));
+        String tenant = request.ctx().pathParam("tenant");
+        TenantRecord before = tenant == null ? null : changes.state().tenant(tenant);
         perform(request, order, options)
                 .map(outcome -> {
                     if (outcome.result() instanceof Refused refused) {
                         request.refuse(Problem.of(refused));
                     } else if (outcome.result() instanceof Done done) {
-                        if (order instanceof ChangeOrder.Logged logged) {
-                            RetentionWarning.of(logged.command(), done.tenant()).ifPresent(request::warn);
+                        TenantRecord after = done.tenant();
+                        if (order instanceof ChangeOrder.Logged logged && after != null) {
+                            QueueWarnings.add(request, logged.command(), before, after);
                         }
                         warn(request, outcome);
                         if (options.dryRun()) {

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.request;
 
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A request of the admin API. It gives handlers the caller, the parameters and the body, and sends the response. */
 public record Request(RoutingContext ctx) {
     private static final String WARNINGS = "warnings";
+    private static final int MAX_QUEUE_WARNINGS = 20;
 
     public Caller caller() {
         return Caller.of(ctx);
@@ -104,7 +106,7 @@ public record Request(RoutingContext ctx) {
         return ctx.body().asJsonObject();
     }
 
-    private String remoteAddress() {
+    String remoteAddress() {
         return ctx.request().remoteAddress() == null
                 ? ""
                 : ctx.request().remoteAddress().hostAddress();
@@ -145,6 +147,42 @@ public record Request(RoutingContext ctx) {
     /** Adds a sentence to the field {@code warnings} of the response, also in a dry run. Call it before responding. */
     public void warn(String warning) {
         ctx.put(WARNINGS, ctx.get(WARNINGS, new JsonArray()).add(warning));
+    }
+
+    /**
+     * Warns that the request has a setting without effect, and reports it to the tenant if the request succeeds.
+     *
+     * @param setting null does nothing
+     * @param queue the address of the queue that the setting concerns, or empty
+     */
+    public void reportIgnored(@Nullable IgnoredSetting setting, String queue) {
+        if (setting == null) {
+            return;
+        }
+        PendingReports.addTo(this, setting, queue);
+        if (queue.isEmpty()) {
+            warn(setting.warning());
+        } else {
+            warnOfQueue(queue, setting.warning());
+        }
+    }
+
+    /** Like {@link #reportIgnored}, with a warning that is more specific than the table's. */
+    public void warn(String warning, @Nullable IgnoredSetting setting) {
+        warn(warning);
+        if (setting != null) {
+            PendingReports.addTo(this, setting, "");
+        }
+    }
+
+    /** Like {@link #warn(String)}, but limits the warnings, since one request can have thousands of queues. */
+    void warnOfQueue(String address, String warning) {
+        int earlier = ctx.get(WARNINGS, new JsonArray()).size();
+        if (earlier < MAX_QUEUE_WARNINGS) {
+            warn("queue " + address + ": " + warning);
+        } else if (earlier == MAX_QUEUE_WARNINGS) {
+            warn("further queues have warnings too: correct these, and repeat the request as a dry run");
+        }
     }
 
     private Buffer encoded(JsonObject body) {

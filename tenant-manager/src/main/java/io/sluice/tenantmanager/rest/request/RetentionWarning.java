@@ -24,10 +24,7 @@ final class RetentionWarning {
     private RetentionWarning() {}
 
     /** @param after the tenant as the command leaves it */
-    static Optional<String> of(ControlCommand command, @Nullable TenantRecord after) {
-        if (after == null) {
-            return Optional.empty();
-        }
+    static Optional<String> of(ControlCommand command, TenantRecord after) {
         List<String> streams = NamedQueues.byGroup(command)
                 .flatMap(group -> group.queues().stream()
                         .filter(queue -> keepsDefault(after.groups().get(group.name()), queue))

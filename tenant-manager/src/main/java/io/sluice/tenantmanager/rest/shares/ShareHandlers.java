@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.shares;
 
+import io.sluice.metrics.FilterSyntax;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.QueueAddress;
@@ -98,9 +99,7 @@ public record ShareHandlers(ControlState state, ChangeResponder changes, DataSha
         String reader = request.path("reader");
         JsonObject body = request.body();
         String filter = body.getString("filter", KeyFilter.ALL);
-        if (KeyFilter.words(filter).stream().anyMatch(word -> word.equals(">") || word.equals("+"))) {
-            request.warn("the filter " + filter + " takes > and + literally: write * for one word, and # for the rest");
-        }
+        FilterSyntax.ignored(filter).forEach(setting -> request.reportIgnored(setting, group + "/" + queue));
         withExtent(request, owner.parts(group, queue), extent -> {
             ShareCommand.PutOffer put = new ShareCommand.PutOffer(
                     owner.name(), group, queue, reader, body.getString("filter"), body.getBoolean("history"), extent);

@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.rest.tenants;
 
+import io.sluice.metrics.SettingScope;
+import io.sluice.metrics.SettingTable;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.Usage;
@@ -39,11 +41,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles the requests that read, create, change, suspend and resume a tenant, and that show its use of its limits. */
 public final class TenantHandlers {
-    private static final List<Map.Entry<String, String>> OWN_ROUTES = List.of(
-            Map.entry("suspended", "POST …/suspend or …/resume"),
-            Map.entry("protected", "PUT …/protection"),
-            Map.entry("logins", "PUT …/logins"),
-            Map.entry("placement", "PUT …/placement"));
+    private static final List<String> OWN_ROUTES = List.of("suspended", "protected", "logins", "placement");
+
+    private static final SettingScope FIELDS = SettingTable.ADMIN_API.scope("field");
+    private static final String KEY_EXPIRY = "expires of an API key";
 
     private final ControlState state;
     private final ChangeResponder changes;
@@ -186,11 +187,15 @@ public final class TenantHandlers {
             if (!TenantDeclarations.isExpiring(entry)) {
                 wanted.add(spec);
             } else if (tenant == null || known == null) {
-                request.warn("API key " + spec.name() + " is not created, since it has 'expires': use POST …/keys");
+                request.warn(
+                        "API key " + spec.name() + " is not created, since it has 'expires': use POST …/keys",
+                        FIELDS.ignored(KEY_EXPIRY));
             } else {
                 if (!TenantDeclarations.repeatsExpiry(entry, known)) {
-                    request.warn("'expires' of API key " + spec.name()
-                            + " is read-only, and was ignored: create another API key with POST …/keys");
+                    request.warn(
+                            "'expires' of API key " + spec.name()
+                                    + " is read-only, and was ignored: create another API key with POST …/keys",
+                            FIELDS.ignored(KEY_EXPIRY));
                 }
                 if (changes(tenant, spec)) {
                     wanted.add(spec);
@@ -211,10 +216,10 @@ public final class TenantHandlers {
                             ? parts(tenant)
                             : JsonObject.of("protected", state.offboarding().isProtected(tenant)));
         }
-        for (Map.Entry<String, String> route : OWN_ROUTES) {
-            Object sent = request.body().getValue(route.getKey());
-            if (sent != null && !sent.equals(now.getValue(route.getKey()))) {
-                request.warn("'" + route.getKey() + "' is read-only here, and was ignored: use " + route.getValue());
+        for (String field : OWN_ROUTES) {
+            Object sent = request.body().getValue(field);
+            if (sent != null && !sent.equals(now.getValue(field))) {
+                request.reportIgnored(FIELDS.ignored(field), "");
             }
         }
     }

@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
+import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.lists.KeyUseList;
@@ -130,6 +131,10 @@ public final class ChangeRequests {
         private static Outcome unmade(ControlResult result, List<Consequence> consequences) {
             return new Outcome(result, consequences, /* inForce= */ false, List.of(), /* count= */ 0);
         }
+    }
+
+    public ControlState state() {
+        return control.state();
     }
 
     /** Returns the builder of the orders for state that only the data shards have. */

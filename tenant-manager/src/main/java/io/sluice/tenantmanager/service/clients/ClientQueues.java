@@ -37,6 +37,7 @@ import io.sluice.tenantmanager.service.inspect.PartitionStats;
 import io.sluice.tenantmanager.service.inspect.PartitionSums;
 import io.sluice.tenantmanager.service.inspect.Surveys;
 import io.sluice.tenantmanager.service.permission.Requester;
+import io.sluice.tenantmanager.service.reconcile.GroupFloors;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -275,6 +276,11 @@ public final class ClientQueues implements QueueAdmin {
                 () -> consumerGroupsAfter(home, "", new ArrayList<>())
                         .otherwise(silent ->
                                 none.apply(refused(ErrorCode.UNAVAILABLE, "group " + group + " did not respond"))));
+    }
+
+    @Override
+    public Future<Void> retainFor(long groupId, String consumerGroup, Set<String> streams) {
+        return GroupFloors.of(state, shards, groupId, streams).lowerFor(consumerGroup);
     }
 
     private Future<ConsumerGroupList> consumerGroupsAfter(

@@ -6,6 +6,7 @@ import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.QueueSurvey.Surveyed;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * Predicts what a change would do to stored messages, as a {@link Forecast}. A dry run shows the forecast, and a real
@@ -243,26 +245,30 @@ public final class Consequences {
     }
 
     /**
-     * Describes the move of a group. Its size is only informative, so an unavailable shard does not fail the dry run.
+     * Describes the move of a group. A move into memory counts as a loss of the group's messages, which were confirmed
+     * as durable. An unavailable shard does not fail the dry run.
      */
     private Future<List<Consequence>> ofMove(TenantRecord tenant, GroupRecord group, boolean toMemory) {
-        return surveys.all(group)
-                .map(found -> found.queues().stream()
-                                .mapToLong(QueueSurvey.Surveyed::bytes)
-                                .sum() + " bytes")
-                .otherwise("its messages")
-                .map(size -> {
-                    List<Consequence> found = new ArrayList<>();
-                    found.add(Consequence.note(
-                            group.name() + ": " + size + " are copied, then confirms and deliveries pause briefly"));
-                    if (toMemory) {
-                        found.add(Consequence.note(
-                                group.name() + ": in memory, each restart or change of leader loses all its messages"));
-                        control.state().offboarding().items().of(tenant.id()).values().stream()
-                                .filter(item -> item.home().id() == group.id())
-                                .forEach(item -> found.add(DeletionConsequences.erased(item)));
-                    }
-                    return found;
-                });
+        return surveys.all(group).transform(survey -> {
+            String size = survey.failed() ? "its messages" : sum(survey.result(), Surveyed::bytes) + " bytes";
+            List<Consequence> found = new ArrayList<>();
+            found.add(Consequence.note(
+                    group.name() + ": " + size + " are copied, then confirms and deliveries pause briefly"));
+            if (toMemory) {
+                long messages = survey.failed() ? Consequence.UNCOUNTED : sum(survey.result(), Surveyed::messages);
+                found.add(Consequence.loss(
+                        group.name() + ": in memory, each restart or change of leader loses all its messages"
+                                + (messages > 0 ? ", and it has " + Consequence.plural(messages, "message") : ""),
+                        messages));
+                control.state().offboarding().items().of(tenant.id()).values().stream()
+                        .filter(item -> item.home().id() == group.id())
+                        .forEach(item -> found.add(DeletionConsequences.erased(item)));
+            }
+            return Future.succeededFuture(found);
+        });
+    }
+
+    private static long sum(QueueSurvey survey, ToLongFunction<Surveyed> figure) {
+        return survey.queues().stream().mapToLong(figure).sum();
     }
 }

@@ -105,6 +105,7 @@ final class HarmTable {
                     rules(Scope.QUEUE, "redeliveryDelayMs", Direction.HIGHER, Harm.DELAYS, Check.RETRY_DELAY),
                     rules(Scope.QUEUE, "maxRedeliveryDelayMs", Direction.HIGHER, Harm.DELAYS, Check.WARNING),
                     rules(Scope.QUEUE, "suspectRule", Direction.ANY, Harm.DELAYS, Check.WARNING),
+                    rules(Scope.QUEUE, "balanceKeys", Direction.ON, Harm.DELAYS, Check.WARNING),
                     rules(Scope.QUEUE, "consumerMode", Direction.ANY, Harm.ORDER, Check.CONSUMERS),
                     rules(Scope.QUEUE, "orderByKey stickyKeys priority", Direction.OFF, Harm.ORDER, Check.IN_USE),
                     rules(Scope.QUEUE, "modes", Direction.ANY, Harm.ORDER, Check.IN_USE),

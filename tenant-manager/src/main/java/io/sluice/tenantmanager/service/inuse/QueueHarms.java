@@ -1,7 +1,5 @@
 package io.sluice.tenantmanager.service.inuse;
 
-import static io.sluice.tenantmanager.service.forecast.Consequence.plural;
-
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
@@ -413,8 +411,8 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
     }
 
     /**
-     * Judges the move of a queue group from disk into memory. Its finding is a {@code LOSS}, so {@code --safe} refuses
-     * it even if the request does not check settings.
+     * Judges the move of a queue group that is in use from disk into memory. Its finding is a {@code LOSS}, so
+     * {@code --safe} refuses it even if the request does not check settings. The forecast counts the stored messages.
      */
     Future<List<UseFinding>> ofMoveToMemory(TenantRecord tenant, GroupRecord group) {
         String item = ItemNames.group(tenant.name(), group.name());
@@ -426,19 +424,11 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                         .map(found -> found.withKind(UseFinding.Kind.LOSS))
                         .toList();
         String loss = "each restart or change of leader drops all its messages, and ";
-        return new Surveys(control.state(), uses.shards())
-                .all(group)
-                .map(found -> found.queues().stream()
-                        .mapToLong(QueueSurvey.Surveyed::messages)
-                        .sum())
-                .compose(count -> count > 0
-                        ? Future.succeededFuture(HarmVerdict.harmful(loss + "it has " + plural(count, "message")))
-                        : uses.ofGroups(tenant, List.of(group), subject, item)
-                                .get()
-                                .map(found -> found.isEmpty()
-                                        ? HarmVerdict.HARMLESS
-                                        : HarmVerdict.harmful(
-                                                loss + found.get(0).what())))
+        return uses.ofGroups(tenant, List.of(group), subject, item)
+                .get()
+                .map(found -> found.isEmpty()
+                        ? HarmVerdict.HARMLESS
+                        : HarmVerdict.harmful(loss + found.get(0).what()))
                 .otherwise(HarmVerdict.unknown(Searches.NO_RESPONSE))
                 .map(findings);
     }

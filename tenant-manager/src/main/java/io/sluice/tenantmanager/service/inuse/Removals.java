@@ -226,7 +226,6 @@ public final class Removals {
                 }
             }
         }
-        steps.add(() -> Future.succeededFuture(IneffectiveSettings.between(before, after)));
         steps.add(new NarrowedSubscriptions(shards).between(before, after));
         List<AccessLoss> losses = AccessLoss.ofKeys(before, after);
         return new Removal(before.name(), "", requester -> {

@@ -17,18 +17,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the partitions of each queue consistent, which may be in different data shards. It runs in periodic rounds
- * while this node leads the control shard, and has two jobs:
+ * while this node leads the control shard, and has three jobs:
  *
  * <ul>
  *   <li>It gives each partition the policy of partition 0.
  *   <li>It ends each <em>growth</em>: the period in which a partition that was added to a topic retains all messages,
  *       until the topic's subscriptions have been copied there ({@link TopicGrowth}).
+ *   <li>It moves the floors of consumer groups to their present offsets ({@link GroupFloors}). This job has rounds of
+ *       its own, so that one tenant's unavailable shard does not delay the floors of the others.
  * </ul>
  *
  * <p>It reads the actual state of the shards, so it also repairs what a crash or a restore has left half done.
@@ -40,6 +43,9 @@ public final class PartitionUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger("io.sluice.tenantmanager.service.PartitionUpkeep");
     private static final long PAUSE_MS = 5_000;
     private static final long WARN_EVERY_MS = 60_000;
+
+    /** A round of the floors waits no longer for one home group, whose update then continues beside the round. */
+    private static final long FLOORS_WAIT_MS = 50;
 
     /**
      * The minimum length of a growth. Within this time, each gateway attaches its consumers to the new partition, or
@@ -60,6 +66,9 @@ public final class PartitionUpkeep {
 
     private final Map<Long, Long> nextWarningMs = new HashMap<>();
 
+    /** The ids of the home groups whose floors are being updated. */
+    private final Set<Long> updating = new HashSet<>();
+
     /** Increases with each change of leadership, which ends the rounds that were begun before. */
     private volatile long term;
 
@@ -76,20 +85,21 @@ public final class PartitionUpkeep {
             context.runOnContext(any -> {
                 checked.clear();
                 endsMs.clear();
-                next(begun, new ArrayDeque<>());
+                next(begun, new ArrayDeque<>(), this::round);
+                next(begun, new ArrayDeque<>(), this::roundOfFloors);
             });
         }
     }
 
     private record Step(String subject, Supplier<Future<Void>> work) {}
 
-    private void next(long begun, ArrayDeque<Step> left) {
+    private void next(long begun, ArrayDeque<Step> left, Supplier<ArrayDeque<Step>> rounds) {
         if (begun != term) {
             return;
         }
         Step step = left.poll();
         if (step == null) {
-            vertx.setTimer(PAUSE_MS, fired -> context.runOnContext(any -> next(begun, round())));
+            vertx.setTimer(PAUSE_MS, fired -> context.runOnContext(any -> next(begun, rounds.get(), rounds)));
             return;
         }
         Future.succeededFuture().compose(any -> step.work.get()).onComplete(result -> {
@@ -99,7 +109,7 @@ public final class PartitionUpkeep {
                         step.subject,
                         result.cause().getMessage());
             }
-            context.runOnContext(any -> next(begun, left));
+            context.runOnContext(any -> next(begun, left, rounds));
         });
     }
 
@@ -120,6 +130,31 @@ public final class PartitionUpkeep {
         endsMs.keySet().retainAll(present);
         nextWarningMs.keySet().retainAll(present);
         return steps;
+    }
+
+    private ArrayDeque<Step> roundOfFloors() {
+        ArrayDeque<Step> steps = new ArrayDeque<>();
+        for (TenantRecord tenant : state.tenants().values()) {
+            for (GroupRecord home : tenant.homeGroups().values()) {
+                if (home.queues().values().stream().anyMatch(GroupFloors::keepsUnacked)) {
+                    steps.add(new Step(tenant.name() + ":" + home.name(), () -> updateFloors(home)));
+                }
+            }
+        }
+        return steps;
+    }
+
+    /** Begins an update unless the last one is still open. Ends after {@link #FLOORS_WAIT_MS} at the latest. */
+    Future<Void> updateFloors(GroupRecord home) {
+        if (updating.contains(home.id())) {
+            return Future.succeededFuture();
+        }
+        Future<Void> update =
+                GroupFloors.of(state, definitions.shards(), home.id()).update();
+        updating.add(home.id());
+        return onOwnContext(update)
+                .onComplete(ended -> updating.remove(home.id()))
+                .timeout(FLOORS_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
     private Future<Void> followPolicies(GroupRecord home) {
@@ -165,8 +200,17 @@ public final class PartitionUpkeep {
             }
             return nowMs < endMs
                     ? Future.succeededFuture()
-                    : onOwnContext(growth.end()).onFailure(cause -> warn(tenant, growth, cause));
+                    : onOwnContext(end(growth)).onFailure(cause -> warn(tenant, growth, cause));
         });
+    }
+
+    /** The consumer groups need their floor in the added partition before it stops retaining all messages. */
+    private Future<Void> end(TopicGrowth growth) {
+        QueuePart added = growth.added();
+        Set<String> stream = Set.of(added.queue().name());
+        return GroupFloors.of(state, definitions.shards(), added.group().id(), stream)
+                .update()
+                .compose(placed -> growth.end());
     }
 
     private void warn(String tenant, TopicGrowth growth, Throwable cause) {

@@ -11,7 +11,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -162,9 +161,9 @@ public final class Reconciler implements AutoCloseable {
                 .map(task -> state.task(task.id()))
                 .filter(Objects::nonNull)
                 .toList();
-        Map<Long, Future<SiblingDefinitions.Reading>> readings = new HashMap<>();
+        SiblingDefinitions.Batch shared = new SiblingDefinitions.Batch();
         List<Future<Boolean>> results = batch.stream()
-                .map(task -> send(task, readings).timeout(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                .map(task -> send(task, shared).timeout(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS))
                 .toList();
         Future.join(results)
                 .onComplete(all -> context.runOnContext(any -> {
@@ -219,17 +218,17 @@ public final class Reconciler implements AutoCloseable {
     /**
      * Sends the task to its shard. Completes with true if the task is done, and with false if it must be sent again.
      */
-    private Future<Boolean> send(ShardTask task, Map<Long, Future<SiblingDefinitions.Reading>> readings) {
+    private Future<Boolean> send(ShardTask task, SiblingDefinitions.Batch shared) {
         try {
             return task.kind() == ShardTask.Kind.MOVE_GROUP
                     ? move(task)
-                    : tell(task, readings).map(true);
+                    : tell(task, shared).map(true);
         } catch (RuntimeException e) {
             return Future.failedFuture(e);
         }
     }
 
-    private Future<Void> tell(ShardTask task, Map<Long, Future<SiblingDefinitions.Reading>> readings) {
+    private Future<Void> tell(ShardTask task, SiblingDefinitions.Batch shared) {
         return switch (task.kind()) {
             case DEFINE_GROUP ->
                 shards.defineGroup(
@@ -237,7 +236,7 @@ public final class Reconciler implements AutoCloseable {
                         task.tenantId(),
                         task.groupId(),
                         new DefineGroupCommand(task.controlIndex(), task.form(), task.tenant(), task.group()));
-            case DEFINE_QUEUE -> definitions.define(task, readings);
+            case DEFINE_QUEUE -> definitions.define(task, shared);
             case DELETE_QUEUE ->
                 shards.deleteQueue(task.shard(), task.tenantId(), task.groupId(), task.controlIndex(), task.queueId());
             case DELETE_GROUP -> shards.deleteGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());

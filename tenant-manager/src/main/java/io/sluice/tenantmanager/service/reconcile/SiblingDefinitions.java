@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,13 +42,30 @@ public record SiblingDefinitions(ControlState state, DataShards shards, LongSupp
     /** The policies of a home group, and a time before they were read. */
     record Reading(long readMs, HomePolicies policies) {}
 
+    /** What the tasks that are sent together share. */
+    static final class Batch {
+        /** The policies that have been read, by the id of the home group. */
+        private final Map<Long, Future<Reading>> readings = new ConcurrentHashMap<>();
+
+        /** The outcomes of {@link GroupFloors#prepare}, by the id of the group. */
+        private final Map<Long, Future<Void>> floors = new HashMap<>();
+    }
+
     /**
-     * Sends the task's definition of a queue to its shard.
-     *
-     * @param readings the policies that have been read, by the id of the home group; shared by the tasks that are sent
-     *     together
+     * Sends the task's definition of a queue to its shard. A stream that gets {@code keepUnacked} first gets the floor
+     * of its consumer groups, since the same definition may shorten its retention.
      */
-    Future<Void> define(ShardTask task, Map<Long, Future<Reading>> readings) {
+    Future<Void> define(ShardTask task, Batch batch) {
+        if (!task.options().get(QueueOption.KEEP_UNACKED)) {
+            return define(task, batch.readings);
+        }
+        return batch.floors
+                .computeIfAbsent(
+                        task.groupId(), id -> GroupFloors.of(state, shards, id).prepare(id))
+                .compose(prepared -> define(task, batch.readings));
+    }
+
+    private Future<Void> define(ShardTask task, Map<Long, Future<Reading>> readings) {
         DefineQueueCommand plain = new DefineQueueCommand(
                         task.controlIndex(), task.queueId(), task.deadLetterQueueId(), task.queue(), task.options())
                 .withMergesInto(task.mergesInto());

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.tenantmanager.control.Commands;
 import io.sluice.tenantmanager.control.ControlMachine;
@@ -11,6 +12,7 @@ import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.fakes.RecordingShards;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
@@ -42,8 +44,17 @@ class TopicGrowthTest {
     }
 
     private TopicGrowth growth(DurablePage second) {
-        apply(new NodeCommand.EnterNode("n1", 4, List.of("n1"), 3, 1, List.of(), false));
-        QueueSpec topic = new QueueSpec("t", Map.of("form", "topic", "partitions", 3), Map.of());
+        return growth(second, /* version= */ 4, Map.of("form", "topic", "partitions", 3));
+    }
+
+    private TopicGrowth growthOfStream() {
+        Map<String, Object> options = Map.of("form", "stream", "keepUnacked", true, "partitions", 3);
+        return growth(page(true), FormatFeature.GROUP_FLOORS.since(), options);
+    }
+
+    private TopicGrowth growth(DurablePage second, int version, Map<String, Object> options) {
+        apply(new NodeCommand.EnterNode("n1", version, List.of("n1"), 3, 1, List.of(), false));
+        QueueSpec topic = new QueueSpec("t", options, Map.of());
         apply(Commands.tenant("acme", Commands.group("g", topic)));
         while (!state.tasks().isEmpty()) {
             apply(new ControlCommand.ConfirmTasks(List.copyOf(state.tasks().keySet())));
@@ -61,6 +72,36 @@ class TopicGrowthTest {
         growth(page(false, "a", "x")).copySubscriptions().await(60, TimeUnit.SECONDS);
 
         assertThat(shards.told).hasSize(1);
+    }
+
+    @Test
+    void aGrowthDoesNotEndWithoutTheFloorsOfConsumerGroups(Vertx vertx) throws Exception {
+        TopicGrowth growth = growthOfStream();
+        shards.neededFloors = () -> Future.failedFuture("no leader");
+        AtomicLong nowMs = new AtomicLong();
+        PartitionUpkeep upkeep = new PartitionUpkeep(vertx, new SiblingDefinitions(state, shards, nowMs::get));
+
+        upkeep.grow("acme", growth).await(60, TimeUnit.SECONDS);
+        nowMs.set(30_000);
+        upkeep.grow("acme", growth).otherwiseEmpty().await(60, TimeUnit.SECONDS);
+
+        assertThat(shards.calls("deleteSubscription")).isEmpty();
+    }
+
+    @Test
+    void aRoundOfFloorsLeavesASilentHomeGroupWithOneOpenUpdate(Vertx vertx) throws Exception {
+        growthOfStream();
+        AtomicLong askedCount = new AtomicLong();
+        shards.neededFloors = () -> Future.future(never -> askedCount.incrementAndGet());
+        PartitionUpkeep upkeep = new PartitionUpkeep(vertx, new SiblingDefinitions(state, shards, () -> 0));
+
+        for (int round = 0; round < 2; round++) {
+            upkeep.updateFloors(state.tenant("acme").groups().get("g"))
+                    .otherwiseEmpty()
+                    .await(60, TimeUnit.SECONDS);
+        }
+
+        assertThat(askedCount).hasValue(1);
     }
 
     @Test
