@@ -7,13 +7,17 @@ import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.FrameType;
+import io.sluice.protocol.frame.Warning;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /** Sends frames to one binary client. The frames of a turn are encoded into one buffer, and written at once. */
 final class BinaryLink implements FrameLink {
@@ -23,6 +27,9 @@ final class BinaryLink implements FrameLink {
     private BiConsumer<Frame, ByteBuf> encoder = FrameEncoder::encode;
     private IntConsumer whenConnected = maxFrameBytes -> {};
     private boolean readsWide;
+    private boolean readsWarnings;
+    /** The settings of which the client was warned. Only the core reports any, so there are few. */
+    private List<IgnoredSetting> warned = List.of();
 
     BinaryLink(Wire wire, FrameOutput output, LinkMeters meters) {
         this.wire = wire;
@@ -56,7 +63,16 @@ final class BinaryLink implements FrameLink {
         output.end(frame.type() == FrameType.DELIVER || frame.type() == FrameType.REPLIED);
         if (frame instanceof Connected connected) {
             readsWide = (connected.features() & Features.WIDE_MESSAGES) != 0;
+            readsWarnings = (connected.features() & Features.WARNINGS) != 0;
             whenConnected.accept(connected.maxFrameBytes());
+        }
+    }
+
+    @Override
+    public void warn(IgnoredSetting setting) {
+        if (readsWarnings && !warned.contains(setting)) {
+            warned = Stream.concat(warned.stream(), Stream.of(setting)).toList();
+            send(new Warning(setting.warning()));
         }
     }
 

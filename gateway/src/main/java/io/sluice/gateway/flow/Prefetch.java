@@ -21,6 +21,15 @@ public record Prefetch(int count, int bytes) {
         return new Prefetch(Math.min(count, settings.maxPrefetchCount()), (int) Math.max(1, granted));
     }
 
+    /**
+     * Returns a count that a new consumer can request without a refusal. A consumer without a limit starts with at most
+     * half of the quota, since only a later change marks it as unlimited.
+     */
+    public static int firstCount(int wantedCount, long quotaCount) {
+        long max = wantedCount == Integer.MAX_VALUE ? Math.min(MODEST_COUNT, quotaCount / 2) : quotaCount;
+        return (int) Math.max(1, Math.min(wantedCount, max));
+    }
+
     /** Returns the bytes that the consumers of a connection share. */
     public static long connectionBytes(GatewaySettings settings) {
         return 2L * settings.maxPrefetchBytes();

@@ -23,7 +23,11 @@ public final class TenantFlow {
     public final ReadScheduler reads;
     public final OperationThrottle operations;
     public final CreditBudget windows;
+    /** Deliveries that wait for the quota of unacked messages. */
     public final UnackedWaiters unackedWaiters;
+    /** Prefetches that the quota has reduced. They wait separately, so that idle consumers delay no delivery. */
+    public final UnackedWaiters prefetchWaiters;
+
     private final Timers timers;
     private final Map<RuleGate, Throttle> ruleThrottles = new LinkedHashMap<>();
     private boolean repaying;
@@ -34,6 +38,7 @@ public final class TenantFlow {
         this.windows = windows;
         this.timers = timers;
         this.unackedWaiters = new UnackedWaiters(timers);
+        this.prefetchWaiters = new UnackedWaiters(timers);
         this.publishThrottle = new Throttle(timers);
         this.deliverThrottle = new Throttle(timers);
         this.reads = new ReadScheduler(deliverThrottle, timers);

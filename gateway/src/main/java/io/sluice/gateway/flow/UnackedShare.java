@@ -1,35 +1,38 @@
 package io.sluice.gateway.flow;
 
 import io.sluice.tenantmanager.api.Admission.TenantGate;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The tags that one consumer was sent and has not settled. They count against its tenant's quota of unacked messages.
+ * The tags that one consumer was sent and has not settled. They count against its tenant's quota of unacked messages,
+ * through the consumer's {@link UnackedAccount}.
  *
  * <p><em>Invariants:</em> a tag is released once, however often it is settled. <em>Confined to:</em> one event loop.
  */
 public final class UnackedShare {
-    /**
-     * Beyond this many messages, a consumer without a prefetch limit leaves a part of the quota to consumers that have
-     * one.
-     */
-    private static final int ASSURED_COUNT = 100;
-
-    private static final int SPARED_PART = 4;
-
-    private final TenantGate gate;
+    private final UnackedCounts tenant;
+    private UnackedAccount account;
 
     /** The first tag of each range, by its last tag. */
     private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
     private int count;
     private int peakPrefetch;
-    private boolean unlimited;
+    private long waitingCount;
+    private boolean limited;
 
     public UnackedShare(TenantGate gate) {
-        this.gate = gate;
+        this.tenant = gate.unackedCounts();
+        this.account = new UnackedAccount(gate);
+    }
+
+    /** Continues in the account that all parts of a merged consumer share. */
+    public void join(UnackedAccount merged) {
+        account.moveTo(merged);
+        account = merged;
     }
 
     public int count() {
@@ -53,32 +56,36 @@ public final class UnackedShare {
      */
     public void prefetches(int prefetchCount, boolean withoutLimit) {
         peakPrefetch = Math.max(peakPrefetch, prefetchCount);
-        unlimited = withoutLimit;
+        account.setUnlimited(withoutLimit);
     }
 
     /** Returns the largest prefetch that the quota could serve now; at least 1. */
     public long affordable() {
-        return Math.max(1, count + gate.unackedRoom() - spareCount());
+        return Math.max(1, count + account.capacity());
     }
 
-    private long spareCount() {
-        long max = gate.maxUnacked();
-        return unlimited && count >= ASSURED_COUNT && max != Long.MAX_VALUE ? max / SPARED_PART : 0;
+    /** Returns whether the last call of {@link #take} got fewer messages than it wanted. */
+    public boolean isLimited() {
+        return limited;
     }
 
-    /**
-     * Takes quota for these tags, and returns how many of them may be sent. A consumer without unacked messages gets at
-     * least one, so that it does not starve.
-     *
-     * @param hasOtherUnacked whether its client has unacked messages of other partitions, so that it cannot starve
-     */
-    public int take(long firstTag, int wantedCount, boolean hasOtherUnacked) {
+    /** Sets the number of messages that the shard has delivered, and that the client was not sent yet. */
+    public void setWaiting(long messages) {
+        if (messages != waitingCount) {
+            tenant.addWaiting(messages - waitingCount);
+            waitingCount = messages;
+        }
+    }
+
+    /** Takes quota for these tags, and returns how many of them may be sent. */
+    public int take(long firstTag, int wantedCount) {
         // If the tags exceed the prefetch, the shard must have requeued the oldest ones without a settlement.
         while (count > 0 && count + wantedCount > peakPrefetch) {
             long oldest = ranges.firstEntry().getValue();
             settle(oldest, oldest + count + wantedCount - peakPrefetch - 1);
         }
-        int granted = gate.takeUnacked(wantedCount, count == 0 && !hasOtherUnacked ? 1 : 0, spareCount());
+        int granted = account.take(wantedCount);
+        limited = granted < wantedCount;
         if (granted > 0) {
             Long adjacent = ranges.remove(firstTag - 1);
             ranges.put(firstTag + granted - 1, adjacent == null ? firstTag : adjacent);
@@ -104,12 +111,13 @@ public final class UnackedShare {
             ranges.remove(last);
             range = ranges.ceilingEntry(firstTag);
         }
-        gate.releaseUnacked(before - count);
+        account.release(before - count);
     }
 
     /** Releases the quota of all tags. */
     public void release() {
         settle(0, Long.MAX_VALUE);
+        setWaiting(0);
     }
 
     /** Visits the first and the last tag of each range, in ascending order. */

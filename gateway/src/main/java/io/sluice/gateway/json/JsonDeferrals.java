@@ -26,9 +26,6 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
     static final List<String> OPS = List.of(
             "schedule", "prepare", "cancel", "commit", "rollBack", "listScheduled", "listPrepared", "checkPrepared");
 
-    private static final String OF_PUBLISH =
-            "queue body bodyBase64 key headers ttlMs delayMs priority producer seq overRate";
-
     private static final int DEFAULT_LIST_COUNT = 100;
     private static final int DEFAULT_CHECK_COUNT = 10;
     /** JavaScript would round a larger number. */
@@ -50,18 +47,11 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
 
     /** Refuses a field of another op, since the caller expects an effect that it would not have. */
     static void refuseForeignFields(String op, JsonFields fields) {
-        String own = switch (op) {
-            case "schedule" -> "messageId afterMs atMs partition " + OF_PUBLISH;
-            case "prepare" -> "messageId owner checkAfterMs partition " + OF_PUBLISH;
-            case "cancel", "commit", "rollBack" -> "queue messageId token";
-            case "checkPrepared" -> "group owner maxMessages";
-            default -> "queue after maxMessages";
-        };
-        List<String> allowed = List.of(("op id " + own).split(" ", -1));
+        JsonOperation operation = JsonOperation.of(op);
         for (String field : fields.names()) {
-            if (!allowed.contains(field)) {
+            if (!operation.reads(field)) {
                 fields.fail(field + " does not apply to " + op + ": remove it. The fields of " + op + " are "
-                        + own.replace(" ", ", "));
+                        + String.join(", ", operation.fields()));
             }
         }
     }

@@ -4,6 +4,7 @@ import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionMode;
 import io.sluice.protocol.SubscriptionSpec;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +26,28 @@ final class JsonFields {
     private static final int MAX_ID_CHARS = 256;
 
     private final JsonObject object;
+    private final List<String> skipped;
     private @Nullable String problem;
 
     JsonFields(JsonObject object) {
+        this(object, List.of());
+    }
+
+    private JsonFields(JsonObject object, List<String> skipped) {
         this.object = object;
+        this.skipped = skipped;
+    }
+
+    /** Parses a message of a WebSocket. Throws a {@code DecodeException} unless it is a JSON object. */
+    static JsonFields parse(String text) {
+        List<String> skipped = new ArrayList<>();
+        return new JsonFields(JsonRequestParser.parse(text, skipped), skipped);
+    }
+
+    /** Parses the body of an HTTP call, and gives it the id that some ops need. */
+    static JsonFields parse(Buffer body) {
+        List<String> skipped = new ArrayList<>();
+        return new JsonFields(JsonRequestParser.parse(body, skipped).put("id", 1), skipped);
     }
 
     /** Returns the first problem, with the name of its field, or null. */
@@ -56,6 +76,30 @@ final class JsonFields {
     /** Returns the names of the given fields that any op knows, in their order. */
     List<String> names() {
         return object.fieldNames().stream().filter(this::has).toList();
+    }
+
+    /** Returns the first few of the given fields that no op knows in their place. */
+    List<String> skipped() {
+        return skipped;
+    }
+
+    /** Visits the given fields that any op knows, without validating them. */
+    void forEachGiven(BiConsumer<String, Object> visitor) {
+        object.getMap().forEach((name, value) -> {
+            if (value != null) {
+                visitor.accept(name, value);
+            }
+        });
+    }
+
+    /** Returns the value of a field without validating it, or null. */
+    @Nullable
+    Object value(String field) {
+        return object.getValue(field);
+    }
+
+    boolean is(String field, Object value) {
+        return value.equals(object.getValue(field));
     }
 
     boolean has(String field) {

@@ -15,6 +15,7 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.RequestReceiver;
 import io.sluice.gateway.spi.session.EscapedText;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Receive;
@@ -48,6 +49,8 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     private static final int DEFAULT_TIMEOUT_MS = 5_000;
     private static final int MAX_REPLIES = 1_000;
     private static final int MAX_REPLY_BYTES = 1 << 20;
+    private static final int MAX_QUERY_PARAMETERS = 4;
+    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     private final HttpServerRequest request;
     private final LoopServices services;
@@ -56,7 +59,12 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     private final ClientConnection connection;
     private final BufferedPublishers publishers;
     private final JsonArray replies = new JsonArray();
+    private final JsonWarnings warnings = new JsonWarnings();
 
+    /** The settings without effect, which are reported if the call succeeds. */
+    private List<IgnoredSetting> ignored = List.of();
+
+    private String queue = "";
     private int wantedReplies;
     private long replyBytes;
     /** Whether the caller set no timeout. The default timeout does not count the time of a hold. */
@@ -111,11 +119,13 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         }
         JsonFields fields;
         try {
-            fields = new JsonFields(JsonRequestParser.parse(body).put("id", 1));
+            fields = JsonFields.parse(body);
         } catch (DecodeException e) {
             refuse("the body must be one JSON object");
             return;
         }
+        ignored = ignoredSettings(fields);
+        queue = JsonWarnings.queueOf(fields);
         switch (op(request)) {
             case "publish" -> new JsonPublishes(publishers).publish(fields, JsonRequests.message(fields));
             case "transaction" -> new JsonPublishes(publishers).transaction(fields);
@@ -129,6 +139,21 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         if (problem != null) {
             refuse(problem);
         }
+    }
+
+    private List<IgnoredSetting> ignoredSettings(JsonFields fields) {
+        List<IgnoredSetting> found = JsonOperation.of(op(request)).ignored(fields);
+        if (request.query() != null) {
+            Stream.of(request.query().split("&", MAX_QUERY_PARAMETERS + 1))
+                    .limit(MAX_QUERY_PARAMETERS)
+                    .filter(parameter -> parameter.indexOf('=') > 0)
+                    .map(parameter -> parameter.substring(0, parameter.indexOf('=')))
+                    .forEach(name -> found.add(JsonOperation.queryParameter(name)));
+        }
+        if (request.headers().contains(IDEMPOTENCY_KEY)) {
+            found.add(JsonOperation.header(IDEMPOTENCY_KEY));
+        }
+        return found;
     }
 
     private void ask(JsonFields fields) {
@@ -190,7 +215,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     }
 
     private void answerReplies() {
-        answer(JsonHttpResponse.of(JsonObject.of("replies", replies)));
+        succeed(JsonObject.of("replies", replies));
         replies.clear();
     }
 
@@ -201,7 +226,19 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
 
     @Override
     public void answer(JsonObject json, boolean hasMessages) {
-        answer(JsonHttpResponse.of(json));
+        succeed(json);
+    }
+
+    @Override
+    public void warn(IgnoredSetting setting) {
+        warnings.reported(setting);
+    }
+
+    private void succeed(JsonObject result) {
+        ignored.forEach(setting -> connection.reportIgnored(setting, queue));
+        ignored = List.of();
+        warnings.addTo(result);
+        answer(JsonHttpResponse.of(result));
     }
 
     @Override
@@ -223,7 +260,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     public void confirmed(BufferedPublish publish) {
         stored = true;
         if (wantedReplies == 0) {
-            answer(JsonHttpResponse.of(JsonObject.of("confirmed", true)));
+            succeed(JsonObject.of("confirmed", true));
         }
     }
 

@@ -15,6 +15,7 @@ import io.sluice.gateway.spi.Outflow;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
@@ -38,6 +39,8 @@ final class JsonLink implements JsonClient {
 
     /** Whether the tenant's limits ask for errors over a rate. Its clients then do not repeat such a publish. */
     BooleanSupplier tenantRejects = () -> false;
+
+    final JsonWarnings warnings = new JsonWarnings();
 
     private final Wire wire;
     private final LinkMeters meters;
@@ -115,6 +118,11 @@ final class JsonLink implements JsonClient {
     @Override
     public void held(Hold hold) {
         write(JsonFrames.op("held", null).put("limit", hold.limit()).put("scope", hold.scope()));
+    }
+
+    @Override
+    public void warn(IgnoredSetting setting) {
+        warnings.reported(setting);
     }
 
     @Override
@@ -216,6 +224,7 @@ final class JsonLink implements JsonClient {
     @Override
     public void answer(JsonObject json, boolean hasMessages) {
         if (!closed) {
+            warnings.sending(json);
             String text = json.encode();
             meters.framesOut().add(1);
             meters.bytesOut().add(text.length());

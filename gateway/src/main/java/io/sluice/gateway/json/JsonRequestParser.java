@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.sluice.metrics.IgnoredSettings;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.frame.PartitionTags;
 import io.sluice.protocol.frame.Publish;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Parses a request of the JSON protocol, and builds only the values that an operation can read (docs/adr/0230).
  *
  * <p><em>Invariants:</em> whatever the text, the result has fewer than 200,000 objects, arrays, names and strings. An
- * operation sees a field only if it is listed here. Safe for any thread.
+ * operation sees a field only if it is listed here, and the field gets a warning unless {@link JsonOperation} has it.
+ * Safe for any thread.
  */
 final class JsonRequestParser {
     private static final String OF_MESSAGE = "queue body bodyBase64 key headers ttlMs delayMs priority mandatory";
@@ -48,6 +50,7 @@ final class JsonRequestParser {
     /** A shared cache would retain thousands of names of 50,000 characters, also those of skipped fields. */
     private static final JsonFactory TEXTS = factory(false);
 
+    private static final int MAX_SKIPPED = 8;
     private static final int MIN_COMPACTED_TAGS = 1_024;
     private static final InvalidValue INVALID = new InvalidValue();
 
@@ -71,9 +74,11 @@ final class JsonRequestParser {
     }
 
     private final JsonParser parser;
+    private final List<String> skipped;
 
-    private JsonRequestParser(JsonParser parser) {
+    private JsonRequestParser(JsonParser parser, List<String> skipped) {
         this.parser = parser;
+        this.skipped = skipped;
     }
 
     private static Set<String> names(String... lines) {
@@ -92,29 +97,35 @@ final class JsonRequestParser {
                 .build();
     }
 
-    /** @throws DecodeException unless the bytes are a JSON object */
-    static JsonObject parse(Buffer bytes) {
+    /** Like {@link #parse(String, List)}, for the body of an HTTP call. */
+    static JsonObject parse(Buffer bytes, List<String> skipped) {
         try {
             // Only a parser that caches names refuses malformed UTF-8. So each request gets a cache of its own.
-            return parse(factory(true).createParser(bytes.getBytes()));
+            return parse(factory(true).createParser(bytes.getBytes()), skipped);
         } catch (IOException e) {
             throw new DecodeException("cannot read the text", e);
         }
     }
 
-    /** @throws DecodeException unless the text is a JSON object */
-    static JsonObject parse(String text) {
+    /**
+     * Parses a request.
+     *
+     * @param skipped receives the first few fields that the result lacks, such as {@code cron} or
+     *     {@code publish[].afterMs}
+     * @throws DecodeException unless the text is a JSON object
+     */
+    static JsonObject parse(String text, List<String> skipped) {
         try {
-            return parse(TEXTS.createParser(text));
+            return parse(TEXTS.createParser(text), skipped);
         } catch (IOException e) {
             throw new DecodeException("cannot read the text", e);
         }
     }
 
-    private static JsonObject parse(JsonParser parser) throws IOException {
+    private static JsonObject parse(JsonParser parser, List<String> skipped) throws IOException {
         try (parser) {
             if (parser.nextToken() == JsonToken.START_OBJECT
-                    && new JsonRequestParser(parser).object(REQUEST_FIELDS) instanceof JsonObject request
+                    && new JsonRequestParser(parser, skipped).object("", REQUEST_FIELDS) instanceof JsonObject request
                     && parser.nextToken() == null) {
                 return request;
             }
@@ -122,7 +133,7 @@ final class JsonRequestParser {
         throw new DecodeException("the text is not exactly one object");
     }
 
-    private @Nullable Object object(Set<String> knownFields) throws IOException {
+    private @Nullable Object object(String path, Set<String> knownFields) throws IOException {
         if (!parser.hasToken(JsonToken.START_OBJECT)) {
             return scalar();
         }
@@ -132,18 +143,28 @@ final class JsonRequestParser {
             if (knownFields.contains(name)) {
                 object.put(name, field(name));
             } else {
-                parser.skipChildren();
+                skipField(path, name);
             }
         }
         return object;
     }
 
+    private void skipField(String path, String name) throws IOException {
+        if (skipped.size() < MAX_SKIPPED && !parser.hasToken(JsonToken.VALUE_NULL)) {
+            String field = path + IgnoredSettings.printable(name);
+            if (!skipped.contains(field)) {
+                skipped.add(field);
+            }
+        }
+        parser.skipChildren();
+    }
+
     private @Nullable Object field(String name) throws IOException {
         return switch (name) {
             case "headers" -> headers();
-            case "publish" -> array(Publish.MAX_SECTIONS, () -> object(MESSAGE_FIELDS));
-            case "settle" -> array(TagSettlement.MAX_COUNT, () -> object(SETTLEMENT_FIELDS));
-            case "received" -> array(PartitionTags.MAX_COUNT, () -> object(RECEIVED_FIELDS));
+            case "publish" -> array(Publish.MAX_SECTIONS, () -> object("publish[].", MESSAGE_FIELDS));
+            case "settle" -> array(TagSettlement.MAX_COUNT, () -> object("settle[].", SETTLEMENT_FIELDS));
+            case "received" -> array(PartitionTags.MAX_COUNT, () -> object("received[].", RECEIVED_FIELDS));
             case "ack", "receipts" -> array(SettleReceipts.MAX_RECEIPTS, this::scalar);
             case "tags" -> tags();
             default -> scalar();

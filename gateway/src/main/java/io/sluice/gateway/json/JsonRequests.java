@@ -10,6 +10,7 @@ import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.WireReceiver;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.MessageWriter;
@@ -79,7 +80,7 @@ final class JsonRequests implements WireReceiver {
     private void serve(String text) {
         JsonFields fields;
         try {
-            fields = new JsonFields(JsonRequestParser.parse(text));
+            fields = JsonFields.parse(text);
         } catch (DecodeException e) {
             connection.broken("the message is not a JSON object: " + shortened(text));
             return;
@@ -90,7 +91,7 @@ final class JsonRequests implements WireReceiver {
             fields.fail("the first message must be connect");
         }
         if (fields.problem() == null) {
-            serve(op, fields);
+            serveAndWarn(op, fields);
         }
         if (fields.problem() != null) {
             String problem = (op.isEmpty() ? "the message" : shortened(op)) + ": " + fields.problem();
@@ -106,6 +107,18 @@ final class JsonRequests implements WireReceiver {
     @Override
     public void closed() {
         throttle.closed();
+    }
+
+    private void serveAndWarn(String op, JsonFields fields) {
+        List<IgnoredSetting> ignored = JsonOperation.of(op).ignored(fields);
+        String response = ignored.isEmpty() ? null : JsonWarnings.responseTo(op);
+        if (response != null) {
+            link.warnings.await(connection, ignored, fields, response);
+        }
+        serve(op, fields);
+        if (!ignored.isEmpty() && response == null && fields.problem() == null) {
+            ignored.forEach(field -> connection.reportIgnored(field, JsonWarnings.queueOf(fields)));
+        }
     }
 
     private void serve(String op, JsonFields fields) {
@@ -157,6 +170,7 @@ final class JsonRequests implements WireReceiver {
         long features = (resumable ? Features.SETTLED : 0)
                 | Features.REPLIES
                 | Features.DEFERRED_MESSAGES
+                | Features.CONSUMER_PRIORITIES
                 | (fields.flag("durability", false) ? Features.DURABILITY : 0)
                 | (fields.flag("partitions", false) ? Features.PARTITIONS : 0)
                 | (fields.flag("ackOverdue", false) ? Features.OVERDUE_ACKS : 0)
@@ -223,7 +237,9 @@ final class JsonRequests implements WireReceiver {
         String queue = queue(fields);
         int prefetch = prefetch(fields);
         int prefetchBytes = prefetchBytes(fields);
-        SubscriptionSpec subscription = fields.subscription().withDurable(fields.flag("durable", false));
+        SubscriptionSpec subscription = fields.subscription()
+                .withDurable(fields.flag("durable", false))
+                .withPriority((int) fields.number("priority", 0, Integer.MIN_VALUE, Integer.MAX_VALUE));
         fields.check(subscription.problem());
         consume(fields, queue, session -> session.subscribe(queue, subscription, prefetch, prefetchBytes));
     }

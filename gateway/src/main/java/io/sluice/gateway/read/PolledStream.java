@@ -87,14 +87,20 @@ final class PolledStream {
                 from.offset(),
                 (int) maxCount,
                 (int) maxBytes,
-                StreamRead.NO_TIME,
+                from.despitePause() ? StreamRead.DESPITE_PAUSE : StreamRead.NO_TIME,
                 uncommitted);
     }
 
     /** Returns the key under which to wait for new messages. Its offset follows the messages that are already known. */
     StreamWatch.Key watchKey(ReadScope scope) {
         return new StreamWatch.Key(
-                scope.tenantId(), scope.shared(), from.stream(), queue(), watchedOffset(), uncommitted);
+                scope.tenantId(),
+                scope.shared(),
+                from.stream(),
+                queue(),
+                watchedOffset(),
+                uncommitted,
+                from.despitePause());
     }
 
     private long watchedOffset() {
@@ -128,14 +134,7 @@ final class PolledStream {
         if (served == null || served.count == 0) {
             return this;
         }
-        PolledStream next = new PolledStream(new From(
-                from.stream(),
-                from.queueId(),
-                served.nextOffset,
-                from.maxBytes(),
-                from.uncommitted(),
-                from.compressed(),
-                from.maxCount()));
+        PolledStream next = new PolledStream(from.at(served.nextOffset));
         long count = part.unread().count() - served.count;
         long bytes = part.unread().bytes() - served.bytes;
         Unread left = count > 0 && bytes > 0 ? new Unread(count, bytes, bytes / count) : Unread.NONE;

@@ -59,7 +59,13 @@ public final class ReadSession implements StreamReader {
     public Future<Void> awaitCreation(QueueAddress stream, int waitMs) {
         Promise<Void> result = Promise.promise();
         StreamWatch.Key key = new StreamWatch.Key(
-                scope.tenantId(), scope.shared(), stream, null, /* offset= */ 0, /* uncommitted= */ false);
+                scope.tenantId(),
+                scope.shared(),
+                stream,
+                null,
+                /* offset= */ 0,
+                /* uncommitted= */ false,
+                /* despitePause= */ false);
         StreamWaits.Waiter waiter =
                 scope.waits().await(scope, List.of(key), scope.nowMs() + waitMs, woken -> result.tryComplete());
         return track(result, 1).onComplete(done -> waiter.cancel());
@@ -67,7 +73,7 @@ public final class ReadSession implements StreamReader {
 
     @Override
     public Future<OffsetInfo> peekOffsets(From stream) {
-        PolledStream polled = new PolledStream(stream);
+        PolledStream polled = new PolledStream(stream.ignoringPause());
         Promise<OffsetInfo> result = Promise.promise();
         Future<OffsetInfo> place = track(result, 1);
         Runnable done = () -> result.tryComplete(polled.place());

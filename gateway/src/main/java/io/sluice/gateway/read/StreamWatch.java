@@ -41,7 +41,8 @@ final class StreamWatch {
             QueueAddress stream,
             @Nullable QueueRef queue,
             long offset,
-            boolean uncommitted) {}
+            boolean uncommitted,
+            boolean despitePause) {}
 
     StreamWatch(Key key) {
         this.key = key;
@@ -65,7 +66,7 @@ final class StreamWatch {
                 key.offset,
                 /* maxCount= */ 0,
                 /* maxBytes= */ 1,
-                StreamRead.NO_TIME,
+                key.despitePause ? StreamRead.DESPITE_PAUSE : StreamRead.NO_TIME,
                 key.uncommitted);
     }
 }

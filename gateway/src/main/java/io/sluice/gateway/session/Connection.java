@@ -19,6 +19,7 @@ import io.sluice.gateway.spi.PublishRules;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Principal;
@@ -45,7 +46,6 @@ final class Connection implements ClientConnection, ClientList.Listed {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     private static final int LINGER_MS = 300;
-    private static final int MAX_NAME_CHARS = 64;
     /**
      * How much is read from a client that never logs in. Most of it is read only so that the client can receive its
      * refusal.
@@ -78,7 +78,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
      */
     private boolean leaving;
 
-    private String clientName = "";
+    private final ClientIdentity identity;
     /** Null before the login. Unlike the session, it stays after the end. */
     private @Nullable AcceptedLogin acceptedLogin;
 
@@ -87,6 +87,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
     Connection(LoopContext loop, ClientLink link) {
         this.loop = loop;
         this.link = link;
+        this.identity = new ClientIdentity(loop, link);
         this.handshake = new Handshake(loop);
         this.timers = new CancellableTimers(loop.timers());
         this.openedNs = loop.timers().nowNs();
@@ -178,7 +179,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
         SessionScope scope = new SessionScope(loop, granted, link, this);
         session = new Session(scope, granted.earlierOrigin(), loop.pulledSubscriptions);
         state = State.OPEN;
-        clientName = shortened(login.clientName());
+        identity.setName(login.clientName());
         loop.node().clients().add(granted.welcome().session(), granted.principal(), loop, this);
         link.loggedIn(granted.welcome());
         if (granted.earlierTicket() != null) {
@@ -236,26 +237,22 @@ final class Connection implements ClientConnection, ClientList.Listed {
         closeSoon();
     }
 
-    private static String shortened(String name) {
-        return name.substring(0, Math.min(MAX_NAME_CHARS, name.length()));
+    @Override
+    public void reportIgnored(@Nullable IgnoredSetting setting, String queue) {
+        if (setting != null && acceptedLogin != null && state == State.OPEN) {
+            identity.reportIgnored(acceptedLogin.principal(), setting, queue);
+        }
+    }
+
+    @Override
+    public void nameClient(String name) {
+        identity.setName(name);
     }
 
     /** Returns what operators see of the client, or null if the client has no session. */
     @Override
     public NodeClients.@Nullable Client view() {
-        AcceptedLogin login = acceptedLogin;
-        return session == null || login == null
-                ? null
-                : new NodeClients.Client(
-                        login.welcome().session(),
-                        ClientList.loginTimeMs(login.welcome().session()),
-                        login.principal().tenant(),
-                        login.principal().label(),
-                        loop.directory().secretAge(login.granted()),
-                        clientName,
-                        link.peer().remoteHost(),
-                        link.traits().protocol(),
-                        session.activity());
+        return session == null || acceptedLogin == null ? null : identity.listed(acceptedLogin, session);
     }
 
     /** Sends the client the reason, and ends the connection. Its consumers cannot be resumed. */
@@ -429,8 +426,8 @@ final class Connection implements ClientConnection, ClientList.Listed {
     }
 
     @Override
-    public int firstPrefetch() {
-        return Objects.requireNonNull(acceptedLogin).defaultPrefetch(link.traits());
+    public int firstPrefetch(int wantedCount) {
+        return Objects.requireNonNull(acceptedLogin).firstPrefetch(wantedCount);
     }
 
     @Override

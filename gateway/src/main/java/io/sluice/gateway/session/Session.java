@@ -21,6 +21,7 @@ import io.sluice.gateway.session.pull.PullSession;
 import io.sluice.gateway.session.pull.PulledSubscriptions;
 import io.sluice.gateway.session.reply.ReplySession;
 import io.sluice.gateway.session.scope.Handles;
+import io.sluice.gateway.session.scope.IgnoredOptions;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.session.scope.SessionStateClaims;
 import io.sluice.gateway.shards.QueueRef;
@@ -164,7 +165,9 @@ final class Session implements Operations {
     @Override
     public Future<SubscribeResult> subscribe(
             String address, SubscriptionSpec spec, int prefetchCount, int prefetchBytes) {
-        return consuming.subscribe(address, spec, prefetchCount, prefetchBytes);
+        return consuming
+                .subscribe(address, spec, prefetchCount, prefetchBytes)
+                .onSuccess(subscribed -> IgnoredOptions.filtered(scope, address, spec.filter()));
     }
 
     @Override
@@ -198,6 +201,9 @@ final class Session implements Operations {
         ClientConsumer consumer = findOrReportViolation(consumers::get, handle, outcome == null ? "ACK" : "NACK");
         if (consumer != null) {
             if (outcome == Nack.Outcome.REQUEUE) {
+                if (reason == RequeueReason.NONE && IgnoredOptions.skipsBackoff(scope, delayMs)) {
+                    IgnoredOptions.skippedBackoff(scope, consumer.view().queue());
+                }
                 consumer.settle(TransactionTarget.outcome(outcome), reason.logged(), delayMs, tags);
             } else {
                 // The protocol's reason and delay apply only to a requeue.

@@ -65,7 +65,17 @@ final class SessionConsumers implements ConsumerOwner {
             String address, SubscriptionSpec requested, int prefetchCount, int prefetchBytes) {
         return scope.awaitingTokens.operation(
                 scope.heap.consumerBytes(address, requested, 1),
-                () -> subscribeNow(address, requested, prefetchCount, prefetchBytes));
+                () -> subscribeNow(address, withUsableRank(requested), prefetchCount, prefetchBytes));
+    }
+
+    /**
+     * Drops the rank of another broker's client while the cluster's format version lacks priorities, since that version
+     * accepts such a client. Our own protocols, which are the resumable ones, get a refusal instead.
+     */
+    private SubscriptionSpec withUsableRank(SubscriptionSpec spec) {
+        return scope.clusterAllows(FormatFeature.CONSUMER_PRIORITIES) || scope.protocolHas(Trait.RESUMABLE)
+                ? spec
+                : spec.withoutRank();
     }
 
     private Future<SubscribeResult> subscribeNow(
@@ -188,7 +198,7 @@ final class SessionConsumers implements ConsumerOwner {
      * {@link ClientConsumer#setPrefetch}.
      */
     void setPrefetch(ClientConsumer consumer, PrefetchRequest request, @Nullable Promise<Long> response) {
-        if (response != null || request.grows() || request.stops()) {
+        if (response != null || request.isCeiling() || request.stops()) {
             scope.require(Features.SUBSCRIPTION_OPTIONS, "SET_PREFETCH");
         }
         // Later consumers get a minimum beyond the connection's limit. That must not reduce what this one was granted.

@@ -146,6 +146,9 @@ final class SessionHolds {
         if (consumers.open().stream().map(ClientConsumer::view).anyMatch(NodeClients.Consumer::isFull)) {
             reasons.add(NodeClients.ACKS);
         }
+        if (scope.waitsForUnackedQuota()) {
+            reasons.add(NodeClients.UNACKED_QUOTA);
+        }
         addIfThrottling(scope.flow.publishThrottle, producers.size() > 0, reasons);
         if (scope.batches != null && scope.batches.heldBy() != null) {
             reasons.add(scope.batches.heldBy());

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
+import io.sluice.queuegroups.api.command.TimeoutState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +71,7 @@ public final class SettleBatcher {
     private long unappliedAcks;
     private long openTags;
     private boolean behind;
+    private TimeoutState timeoutState = TimeoutState.NONE;
 
     public SettleBatcher(Target target, int epoch) {
         this.target = target;
@@ -182,6 +184,21 @@ public final class SettleBatcher {
         gatheredSent.addAll(sent);
     }
 
+    /** Sets the state that all further commands report. */
+    public void setTimeoutState(TimeoutState state) {
+        timeoutState = state;
+    }
+
+    /**
+     * Reports that the consumer has recovered from a timeout, if it has and if no collected settlement will report
+     * that. The command is not retransmitted: the shard's response to the next probe shows if it was lost.
+     */
+    public void reportRecovery() {
+        if (timeoutState == TimeoutState.NONE && gatheredCount == 0) {
+            target.send(target.command(new SettleCommand(epoch, sentFrames, /* frames= */ 0, List.of())));
+        }
+    }
+
     /** Sends the collected settlements, as far as the limit of commands in flight allows. */
     public void flush() {
         while (gatheredCount > 0 && pending.size() < MAX_IN_FLIGHT) {
@@ -208,8 +225,9 @@ public final class SettleBatcher {
         }
         Batch batch = unsent.removeFirst();
         gatheredCount -= batch.settlements.size() + (batch.sent == null ? 0 : 1);
-        ShardCommand command = target.command(new SettleCommand(
-                epoch, batch.lastFrame, (int) (batch.lastFrame - sentFrames), batch.settlements, batch.sent));
+        int frameCount = (int) (batch.lastFrame - sentFrames);
+        ShardCommand command = target.command(
+                new SettleCommand(epoch, batch.lastFrame, frameCount, batch.settlements, batch.sent, timeoutState));
         sentFrames = batch.lastFrame;
         pending.addLast(new Pending(batch.lastFrame, batch.tags, batch.settlements, command));
         unappliedAcks += batch.tags;

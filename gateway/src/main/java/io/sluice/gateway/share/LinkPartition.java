@@ -174,6 +174,8 @@ final class LinkPartition implements AdapterAppender.Appended {
     private void passedWithoutMessages(boolean advanced) {
         if (advanced || position >= endOffset) {
             progressed();
+        } else if (session.isSourcePaused()) {
+            stall.failed("the source stream is paused: the link continues when its owner resumes it");
         }
         long stored = Objects.requireNonNull(cursor).next();
         boolean due = missed > 0 || session.nowMs() - movedMs >= MOVE_EVERY_MS;

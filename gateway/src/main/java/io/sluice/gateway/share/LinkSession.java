@@ -15,6 +15,7 @@ import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.session.AdapterAppender;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.LinkCursor;
 import io.sluice.queuegroups.api.LinkRead;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -24,6 +25,7 @@ import io.sluice.queuegroups.api.command.MoveLinkCursorCommand;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.LinkView;
+import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -222,6 +224,13 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         return new QueueAddress(
                 Partitions.group(course.source().group(), partition),
                 course.source().queue());
+    }
+
+    boolean isSourcePaused() {
+        QueueAddress source = course.source();
+        QueueView stream =
+                host.directory().queuesOf(link.ownerId(), source.group()).get(source.queue());
+        return stream != null && stream.options().get(QueueOption.PAUSED);
     }
 
     @Nullable

@@ -1,5 +1,6 @@
 package io.sluice.gateway.spi;
 
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
@@ -116,6 +117,18 @@ public interface ClientConnection {
      */
     void countRejected(ErrorCode code, int count);
 
+    /**
+     * Reports to the tenant that the client has sent a setting without effect. A repeat is only counted. Does nothing
+     * unless the client is logged in.
+     *
+     * @param setting the result of {@link io.sluice.metrics.SettingScope#ignored}; null does nothing
+     * @param queue the queue, topic or exchange that the setting concerns, as {@code group/name}, or empty
+     */
+    void reportIgnored(@Nullable IgnoredSetting setting, String queue);
+
+    /** Sets the client's name if its login had none, for protocols in which a client names itself after the login. */
+    void nameClient(String name);
+
     /** Replaces {@link Login#silenceMs}, for protocols that agree on heartbeats after the login. */
     void permitSilence(int silenceMs);
 
@@ -181,10 +194,11 @@ public interface ClientConnection {
     BatchLimit batchLimit();
 
     /**
-     * Returns the initial size of a growing prefetch, for a client that requested no prefetch. That is
-     * {@link LinkTraits#usualPrefetch}, or the tenant's whole quota if that is smaller.
+     * Returns the prefetch count with which to subscribe: the wanted one, unless the tenant's quota is smaller.
+     *
+     * @param wantedCount {@link Integer#MAX_VALUE} for no limit
      */
-    int firstPrefetch();
+    int firstPrefetch(int wantedCount);
 
     /**
      * Returns the counter for the heap that the protocol uses beyond the sizes in its {@link LinkTraits}. Call it only

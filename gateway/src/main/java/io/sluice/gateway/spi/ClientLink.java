@@ -1,5 +1,6 @@
 package io.sluice.gateway.spi;
 
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.GroupPartitions.Divided;
@@ -109,6 +110,9 @@ public interface ClientLink extends ConsumerListener {
      *     directly
      */
     default void partitions(String group, List<Divided> queues, int maxProducers) {}
+
+    /** Called after {@link ClientConnection#reportIgnored}, so that the protocol can also warn its client. */
+    default void warn(IgnoredSetting setting) {}
 
     /** Reports the address of a node that leads all shards that the client uses. */
     default void betterNode(String endpoint) {}

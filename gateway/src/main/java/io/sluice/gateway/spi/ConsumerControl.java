@@ -14,6 +14,9 @@ public interface ConsumerControl {
      */
     void widenPrefetch(long bytes);
 
+    /** Calls {@link #widenPrefetch} in advance, if the queue would drop or reject a burst before that takes effect. */
+    void widenForBursts();
+
     /**
      * Makes the consumer share a prefetch, from its next change of prefetch on. All consumers of its queue group with
      * the same id then have at most {@code count} unacked messages together. Has no effect until the cluster enables
@@ -42,9 +45,17 @@ public interface ConsumerControl {
         void written(long tag);
 
         /**
-         * Reports that the protocol's own timeout has requeued a message. No other message times out for this long, so
-         * that the client can finish its work on the late one.
+         * Reports that the protocol's own timeout has requeued a message. The client may never settle that message, so
+         * the consumer recovers by itself after several such timeouts.
+         *
+         * @param graceMs how long no other message times out, so that the client can finish its work on the late one
          */
-        void grantGrace(long ms);
+        void timedOut(long timeoutMs, long graceMs);
+
+        /** Returns whether the consumer has missed an ack timeout, and has not recovered since. */
+        boolean isTimedOut();
+
+        /** Gives this consumer an ack timeout of its own, which replaces the queue's. Needs format version 6. */
+        void setTimeout(long ms);
     }
 }

@@ -9,20 +9,12 @@ import java.util.Set;
  *
  * @param protocol the protocol's name for people to read, as in its {@link LinkMeters}
  * @param loginSteps the time limit of the login, as a multiple of {@code gateway.connectTimeoutMs}
- * @param usualPrefetch the prefetch of a consumer whose client requests none; see
- *     {@link ClientConnection#firstPrefetch}
  * @param connectionBytes the heap that the protocol uses for each connection
  * @param consumerBytes the heap that it uses for each consumer
  * @param receiveBytes the heap that it uses for each pending pull request
  */
 public record LinkTraits(
-        String protocol,
-        Set<Trait> traits,
-        int loginSteps,
-        int usualPrefetch,
-        int connectionBytes,
-        int consumerBytes,
-        int receiveBytes) {
+        String protocol, Set<Trait> traits, int loginSteps, int connectionBytes, int consumerBytes, int receiveBytes) {
     /** A property that only some protocols have. */
     public enum Trait {
         /** A client can resume its consumers on another connection. */
@@ -39,6 +31,13 @@ public record LinkTraits(
         CLOSES_WHEN_SENT_AWAY,
         /** The leases of pull receives are visibility timeouts, with the rules of Amazon SQS. */
         VISIBILITY_TIMEOUTS,
+        /** A nack cannot name a delay, and requeues its message at once, without the queue's back-off. */
+        NACKS_WITHOUT_DELAY,
+        /**
+         * The adapter extends leases without a request of its client. Such an extension does not show that the client
+         * is working, so it ends at the queue's ack timeout.
+         */
+        RENEWS_LEASES,
         /** The protocol writes messages as escaped text. The gateway reserves that memory before it passes them on. */
         ESCAPES_MESSAGES,
         /** Anonymous producers also commit acks, so an API key that may only consume may open one. */
@@ -57,22 +56,17 @@ public record LinkTraits(
                 protocol,
                 Set.of(traits),
                 /* loginSteps= */ 1,
-                /* usualPrefetch= */ 1,
                 /* connectionBytes= */ 0,
                 /* consumerBytes= */ 0,
                 /* receiveBytes= */ 0);
     }
 
     public LinkTraits withHeap(int connection, int consumer, int receive) {
-        return new LinkTraits(protocol, traits, loginSteps, usualPrefetch, connection, consumer, receive);
+        return new LinkTraits(protocol, traits, loginSteps, connection, consumer, receive);
     }
 
     public LinkTraits withLoginSteps(int steps) {
-        return new LinkTraits(protocol, traits, steps, usualPrefetch, connectionBytes, consumerBytes, receiveBytes);
-    }
-
-    public LinkTraits withUsualPrefetch(int count) {
-        return new LinkTraits(protocol, traits, loginSteps, count, connectionBytes, consumerBytes, receiveBytes);
+        return new LinkTraits(protocol, traits, steps, connectionBytes, consumerBytes, receiveBytes);
     }
 
     public boolean has(Trait trait) {

@@ -67,10 +67,10 @@ public interface Operations {
      * A requested change of a consumer's prefetch.
      *
      * @param count the maximum number of unacked messages; {@link Integer#MAX_VALUE} for no limit
-     * @param grows whether the prefetch grows towards the count as the consumer uses it
+     * @param isCeiling whether a count above the tenant's quota is accepted, and served as far as the quota allows
      * @param stops whether deliveries stop permanently. The consumer keeps its unacked messages
      */
-    record PrefetchRequest(int count, int bytes, boolean grows, boolean stops) {}
+    record PrefetchRequest(int count, int bytes, boolean isCeiling, boolean stops) {}
 
     /**
      * The state from which a client resumes a consumer of a lost connection.

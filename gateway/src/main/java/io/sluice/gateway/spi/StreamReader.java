@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * subscription, and applies the tenant's rate limits, fair queuing and memory limits. The caller supplies a
  * {@link Sink}, which converts the messages into the client's format. Offsets begin at 1. Futures fail only if the
  * session ends. Calls that wait for the same stream share one request to its shard, so a protocol needs no polling of
- * its own.
+ * its own. A paused stream has no messages for a poll, which waits for the end of the pause.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -48,8 +48,8 @@ public interface StreamReader {
     Future<Void> awaitCreation(QueueAddress stream, int waitMs);
 
     /**
-     * Returns the offsets at which a poll would begin, without reading or counting a message. Requires the permission
-     * {@code consume}.
+     * Returns the offsets at which a poll would begin, without reading or counting a message. It ignores a
+     * pause. Requires the permission {@code consume}.
      */
     Future<OffsetInfo> peekOffsets(From stream);
 
@@ -75,6 +75,7 @@ public interface StreamReader {
      * @param uncommitted whether to read the records of open and aborted transactions too
      * @param compressed whether the sink will compress these messages; see {@link Sink#allowCompression}
      * @param maxCount the maximum number of messages that one poll reads from this stream
+     * @param despitePause whether to read a paused stream too, which must not deliver its messages to a consumer
      */
     record From(
             QueueAddress stream,
@@ -83,11 +84,12 @@ public interface StreamReader {
             int maxBytes,
             boolean uncommitted,
             boolean compressed,
-            int maxCount) {
+            int maxCount,
+            boolean despitePause) {
         /** Reads any number of messages. */
         public From(
                 QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed) {
-            this(stream, queueId, offset, maxBytes, uncommitted, compressed, Integer.MAX_VALUE);
+            this(stream, queueId, offset, maxBytes, uncommitted, compressed, Integer.MAX_VALUE, false);
         }
 
         /** Reads any number of messages, without compression. */
@@ -98,6 +100,18 @@ public interface StreamReader {
         /** Reads any number of committed messages, without compression. */
         public From(QueueAddress stream, long queueId, long offset, int maxBytes) {
             this(stream, queueId, offset, maxBytes, false);
+        }
+
+        public From at(long otherOffset) {
+            return new From(stream, queueId, otherOffset, maxBytes, uncommitted, compressed, maxCount, despitePause);
+        }
+
+        public From withMaxCount(int count) {
+            return new From(stream, queueId, offset, maxBytes, uncommitted, compressed, count, despitePause);
+        }
+
+        public From ignoringPause() {
+            return new From(stream, queueId, offset, maxBytes, uncommitted, compressed, maxCount, true);
         }
     }
 

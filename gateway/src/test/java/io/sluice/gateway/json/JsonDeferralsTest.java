@@ -35,13 +35,13 @@ final class JsonDeferralsTest {
     }
 
     @Test
-    void unknownFieldsAndNullsAreIgnored() {
+    void unknownFieldsAndNullsAreNotRefused() {
         JsonFields fields = parse(JsonObject.of("ofALaterRelease", 1).putNull("owner"));
         JsonDeferrals.refuseForeignFields("schedule", fields);
         assertThat(fields.problem()).isNull();
     }
 
     private static JsonFields parse(JsonObject request) {
-        return new JsonFields(JsonRequestParser.parse(request.encode()));
+        return JsonFields.parse(request.encode());
     }
 }

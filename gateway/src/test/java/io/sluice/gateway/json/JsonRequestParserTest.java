@@ -34,7 +34,11 @@ final class JsonRequestParserTest {
     }
 
     private static JsonObject parse(String text) {
-        return JsonRequestParser.parse(json(text));
+        return JsonRequestParser.parse(json(text), new ArrayList<>());
+    }
+
+    private static JsonObject parse(Buffer bytes) {
+        return JsonRequestParser.parse(bytes, new ArrayList<>());
     }
 
     private static String headers(int count) {
@@ -112,7 +116,7 @@ final class JsonRequestParserTest {
     void commentsRepeatedFieldsAndOtherEncodingsAreAccepted() {
         for (String encoding : List.of("UTF-8", "UTF-16BE")) {
             Buffer bytes = Buffer.buffer(json("{/*'*/'body':[],'body':'•'}"), encoding);
-            assertThat(JsonRequestParser.parse(bytes)).isEqualTo(new JsonObject(bytes));
+            assertThat(parse(bytes)).isEqualTo(new JsonObject(bytes));
         }
     }
 
@@ -142,7 +146,7 @@ final class JsonRequestParserTest {
         Buffer bytes = Buffer.buffer(text);
 
         assertThat(firstName(parse(text))).isNotSameAs(firstName(parse(text)));
-        assertThat(firstName(JsonRequestParser.parse(bytes))).isNotSameAs(firstName(JsonRequestParser.parse(bytes)));
+        assertThat(firstName(parse(bytes))).isNotSameAs(firstName(parse(bytes)));
     }
 
     private static String firstName(JsonObject request) {
@@ -152,7 +156,7 @@ final class JsonRequestParserTest {
     @Test
     void malformedUtf8IsRefused() {
         Buffer latin = Buffer.buffer(json("{'body':'ü'}"), "ISO-8859-1");
-        assertThatThrownBy(() -> JsonRequestParser.parse(latin)).isInstanceOf(DecodeException.class);
+        assertThatThrownBy(() -> parse(latin)).isInstanceOf(DecodeException.class);
     }
 
     /** The parser drops a field that it does not list, so an operation would silently take its default. */

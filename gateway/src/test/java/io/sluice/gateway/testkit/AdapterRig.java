@@ -30,7 +30,9 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.queuegroups.api.DeferredCounts;
+import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.queuegroups.api.LocalsPage;
+import io.sluice.queuegroups.api.NeededFloors;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
@@ -39,12 +41,14 @@ import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.LocalTokenSource;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -155,6 +159,14 @@ public final class AdapterRig {
         time.after(ms, () -> gate.publishWaitNs = 0);
     }
 
+    /** Returns the tenant's reports of ignored settings, sorted, each as its name, " on " and its queue. */
+    public List<String> ignoredSettings() {
+        return meters.events().ignoredSettings().of("acme").stream()
+                .map(report -> report.setting().name() + " on " + report.queue())
+                .sorted()
+                .toList();
+    }
+
     /** The texts of the tenant's events about clients that have not waited for a hold. */
     public List<String> timeouts() {
         return meters.events().find("acme", event -> event.kind() == Event.Kind.CLIENT_TIMED_OUT, 100).stream()
@@ -169,6 +181,20 @@ public final class AdapterRig {
 
     public QueueStats stats(String address) {
         return machine.stats(groupOf(address).groupId(), queueIdOf(address));
+    }
+
+    /** Returns the floors that the consumer groups need in a stream, by partition. */
+    public Map<Integer, GroupFloor> neededFloors(String address) {
+        GroupView home = groupOf(address);
+        QueueView stream = home.queues().get(QueueAddress.of(address).queue());
+        var topics = List.of(new NeededFloors.Topic(stream.lastingId(), stream.partitions()));
+        var query = new NeededFloors.Query(home.groupId(), "", "", topics);
+        Map<Integer, GroupFloor> floors = new TreeMap<>();
+        for (NeededFloors.Row row :
+                reads.machine().groups().neededFloors(query, NOW_MS).rows()) {
+            floors.put(row.partition().number(), row.floor());
+        }
+        return floors;
     }
 
     public DeferredCounts deferred(String address) {

@@ -3,6 +3,7 @@ package io.sluice.gateway.testkit;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.RuleGates;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import io.sluice.tenantmanager.api.Verdict;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class FakeGate implements TenantGate {
     /** How often a producer had used up its credit when it asked for more. Only for tests with one thread. */
     public int starvedShares;
 
+    private final UnackedCounts unackedCounts = new UnackedCounts();
     private int charged;
     public volatile int maxUnacked = Integer.MAX_VALUE;
     public volatile int maxConnections = Integer.MAX_VALUE;
@@ -182,7 +184,12 @@ public final class FakeGate implements TenantGate {
 
     @Override
     public long maxUnacked() {
-        return maxUnacked;
+        return maxUnacked == Integer.MAX_VALUE ? Long.MAX_VALUE : maxUnacked;
+    }
+
+    @Override
+    public UnackedCounts unackedCounts() {
+        return unackedCounts;
     }
 
     @Override

@@ -14,9 +14,13 @@ import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Makes groups and queues for the tenant of an {@link AdapterRig}, in its directory and its machine. */
 public final class FakeQueueAdmin implements QueueAdmin {
@@ -30,6 +34,9 @@ public final class FakeQueueAdmin implements QueueAdmin {
     public final ArrayDeque<Future<Verdict>> checkFaults = new ArrayDeque<>();
 
     public int checkCount;
+
+    /** The outcomes of the calls of {@link #retainFor}, which the test completes. */
+    public final List<Promise<Void>> retentions = new ArrayList<>();
 
     private final FakeTenants tenants;
     private final InlineMachine machine;
@@ -59,6 +66,11 @@ public final class FakeQueueAdmin implements QueueAdmin {
         put(QueueAddress.of(address), QueueOptions.DEFAULT.with(settings), labels, false);
     }
 
+    /** Gives a queue these options in place of its present ones. It keeps its id and its messages. */
+    public void redefine(String address, Map<String, ?> settings) {
+        put(QueueAddress.of(address), QueueOptions.DEFAULT.with(settings), Map.of(), true);
+    }
+
     private void put(QueueAddress queue, QueueOptions options, Map<String, String> labels, boolean keepsId) {
         int count = Partitions.count(options);
         for (int partition = count - 1; partition >= 0; partition--) {
@@ -77,6 +89,13 @@ public final class FakeQueueAdmin implements QueueAdmin {
     private void define(GroupView group, Payload definition) {
         machine.define(definition.forGroup(AdapterRig.ACME, group.groupId()));
         tenants.change(tenants.put(AdapterRig.ACME, group.name(), group));
+    }
+
+    @Override
+    public Future<Void> retainFor(long groupId, String consumerGroup, Set<String> streams) {
+        Promise<Void> outcome = Promise.promise();
+        retentions.add(outcome);
+        return outcome.future();
     }
 
     /** Only answers, as if each stream ended at offset 100. */

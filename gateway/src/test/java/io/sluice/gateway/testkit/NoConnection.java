@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.PublishRules;
 import io.sluice.gateway.spi.StreamReader;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
@@ -37,6 +38,12 @@ public abstract class NoConnection implements ClientConnection {
 
     @Override
     public void answerHeartbeat() {}
+
+    @Override
+    public void reportIgnored(IgnoredSetting setting, String queue) {}
+
+    @Override
+    public void nameClient(String name) {}
 
     @Override
     public void logOut() {}
@@ -133,7 +140,7 @@ public abstract class NoConnection implements ClientConnection {
     }
 
     @Override
-    public int firstPrefetch() {
+    public int firstPrefetch(int wantedCount) {
         return 1;
     }
 

@@ -9,13 +9,16 @@ import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.session.AckTimer;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.command.ReturnReason;
+import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.TimeoutState;
 
 /**
  * Enforces {@code ackTimeoutMs} for one consumer of a client, whose {@link Owner} selects the message to time. A shard
  * only reports that its own oldest unacked message is overdue, and that report never comes later than the client's
  * timeout. The report contains the timeout, so the gateway need not look up the option, which a policy may set. No
- * message expires without such a report.
+ * message expires without such a report, unless the consumer has a timeout of its own.
  *
  * <p>A client with {@link Features#OVERDUE_ACKS} is first asked to requeue the message itself. Only the client can tell
  * whether the application has started on the message, and it then also learns which message it has lost.
@@ -36,12 +39,11 @@ public final class AckTimeout implements AckTiming {
     static final int FROZEN_WAIT_MS = 60_000;
 
     public final AckTimer timer;
+    public final TimeoutRecovery recovery;
 
     private final SessionScope scope;
     private final QueueRef queue;
     private final Owner owner;
-    /** The tag of the last overdue message that the client was notified of. */
-    private long notifiedTag;
     /**
      * The highest tag that the protocol has written to the client; the maximum if the protocol does not report that.
      */
@@ -56,12 +58,16 @@ public final class AckTimeout implements AckTiming {
         boolean ordersByKey();
 
         /**
-         * Requeues the message as failed, and lets the timer watch the next one.
+         * Requeues the message, and lets the timer watch the next one. With {@link ReturnReason#TIMED_OUT_AGAIN}, a
+         * consumer that has timed out loses all its messages.
          *
          * @param reason the return reason to log
          * @param mayClose whether to close the consumer if later messages of the same message key are requeued too
          */
         void requeueExpired(long tag, ReturnReason reason, boolean mayClose);
+
+        /** Reports to the consumer's shards that it has timed out or recovered. */
+        void report(TimeoutState state);
     }
 
     /**
@@ -73,6 +79,7 @@ public final class AckTimeout implements AckTiming {
         this.queue = queue;
         this.owner = owner;
         this.timer = new AckTimer(scope.loop.timers(), this::msSinceHeld, this::onExpired);
+        this.recovery = new TimeoutRecovery(scope, queue, owner::report);
         TimedOut lastTimeout = scope.lastTimeout;
         if (lastTimeout != null && lastTimeout.address().equals(queue.address())) {
             scope.lastTimeout = null;
@@ -81,8 +88,30 @@ public final class AckTimeout implements AckTiming {
     }
 
     @Override
-    public void grantGrace(long ms) {
-        timer.shareGrace(ms);
+    public void timedOut(long timeoutMs, long graceMs) {
+        timer.shareGrace(graceMs);
+        recovery.scheduleRetry(timeoutMs);
+    }
+
+    @Override
+    public boolean isTimedOut() {
+        return recovery.isTimedOut();
+    }
+
+    /** Interprets an ACK or NACK as a timeout or as a recovery. Call it before the settlement is passed on. */
+    public void onSettling(Outcome outcome, ReturnReason reason, Ranges tags) {
+        recovery.onSettling(outcome, reason, tags, writtenTag);
+    }
+
+    /** Stops all timers. */
+    public void close() {
+        timer.watch(0);
+        recovery.close();
+    }
+
+    @Override
+    public void setTimeout(long ms) {
+        timer.setOwnTimeout(ms);
     }
 
     @Override
@@ -104,20 +133,24 @@ public final class AckTimeout implements AckTiming {
      * its client subscribes again by itself and its subscription survives that.
      */
     private void onExpired(long tag) {
-        if (scope.clientHas(Features.OVERDUE_ACKS) && notifiedTag != tag) {
-            notifiedTag = tag;
+        if (scope.clientHas(Features.OVERDUE_ACKS) && recovery.notifiedTag() != tag) {
+            recovery.onNotified(tag, timer.timeoutMs());
             timer.expireAgainIn(timer.isSilent() ? FROZEN_WAIT_MS : RESPONSE_WAIT_MS);
             scope.link.ackOverdue(owner.handle(), tag);
             return;
         }
-        ReturnReason reason = timer.requeueReason().logged();
+        ReturnReason reason = recovery.isTimedOut()
+                ? ReturnReason.TIMED_OUT_AGAIN
+                : timer.requeueReason().logged();
+        recovery.timeOut(TimeoutState.SILENT);
         timer.beginGrace(owner.ordersByKey());
         // A client that can resume also subscribes again when its consumer is closed, and drops its prefetched
         // messages.
-        boolean mayClose = scope.protocolHas(Trait.RESUMABLE)
+        boolean mayClose = owner.ordersByKey()
+                && scope.protocolHas(Trait.RESUMABLE)
                 && scope.clientHas(Features.SETTLED)
                 && PartitionedQueue.allowsRestart(scope, queue, owner.spec());
-        if (mayClose && owner.ordersByKey()) {
+        if (mayClose) {
             scope.lastTimeout = new TimedOut(queue.address(), timer);
         }
         owner.requeueExpired(tag, reason, mayClose);

@@ -45,7 +45,8 @@ public interface ClientConsumer extends ConsumerControl {
     /**
      * Translates a range of the client's tags to those of the shards, for a transaction that settles them. Returns an
      * empty list if the consumer is not active, or if a tag was never sent. A merged consumer also returns an empty
-     * list if a tag is settled already; a {@link ConsumerSession} leaves that check to its shard.
+     * list if a tag is settled already; a {@link ConsumerSession} leaves that check to its shard. A consumer that has
+     * timed out recovers in any case.
      */
     List<Span> locate(long firstTag, long lastTag);
 

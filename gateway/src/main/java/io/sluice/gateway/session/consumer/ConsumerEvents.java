@@ -1,5 +1,6 @@
 package io.sluice.gateway.session.consumer;
 
+import io.sluice.gateway.flow.UnackedAccount;
 import io.sluice.gateway.spi.ConsumerListener;
 import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
@@ -17,8 +18,8 @@ public interface ConsumerEvents extends ConsumerListener {
      */
     int requestCapacity(Delivered run);
 
-    /** Returns whether the client has unacked messages of any partition. */
-    boolean hasUnacked();
+    /** Returns the account of unacked messages that all parts share. */
+    UnackedAccount unackedAccount();
 
     /** Receives the shard's notice that the oldest unacked message of this part has outlasted the ack timeout. */
     void onAckOverdue(AckOverdue overdue);

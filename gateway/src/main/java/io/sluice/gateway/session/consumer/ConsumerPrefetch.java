@@ -17,14 +17,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The prefetch of one {@link ConsumerSession}. It sends each change to the shard until the shard has applied it.
  *
- * <p>The shard gets less than the client requested while the tenant's quota of unacked messages lacks the capacity, or
- * while the prefetch is <em>growing</em>. A growing prefetch starts small, and doubles whenever it is used up, until it
- * reaches the requested count.
+ * <p>The shard gets the whole prefetch at once. It gets less only while the tenant's quota of unacked messages cannot
+ * serve that many; see {@link #followQuota}.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 public final class ConsumerPrefetch {
-    public static final int FIRST_GROWING_COUNT = 100;
+    /** The quota lowers a prefetch at most once in this time. */
+    private static final long LOWER_EVERY_MS = 1_000;
+    /** A reduced prefetch that is used up rises by at least its count divided by this number. */
+    private static final int STEP_DIVISOR = 32;
+    /** A prefetch above the whole quota counts as restored at the quota divided by this number, until it is used up. */
+    private static final int AMPLE_DIVISOR = 4;
+
     private static final long NOT_APPLIED = Long.MAX_VALUE;
 
     private final SessionScope scope;
@@ -32,7 +37,7 @@ public final class ConsumerPrefetch {
     private final RetransmissionTimer timer;
     private final UnackedShare unacked;
     private final Runnable send = this::send;
-    private final Runnable retry = () -> grow(0);
+    private final Runnable retry = () -> followQuota(0);
     /** The prefetch that the shard has, or is being sent. */
     private Prefetch current;
 
@@ -45,7 +50,8 @@ public final class ConsumerPrefetch {
     /** The requested count, which {@link #current} may rise to. */
     private int requestedCount;
 
-    private boolean grows;
+    private long nextLoweringMs = Long.MIN_VALUE;
+    private boolean isCeiling;
     /** Whether the client has requested no limit on the count. */
     private boolean unlimited;
 
@@ -100,32 +106,32 @@ public final class ConsumerPrefetch {
     }
 
     /**
-     * Returns the count that is reported to the client: the current one if the prefetch grows, otherwise the requested
-     * one. The quota of unacked messages may keep the shard's count below the requested one.
+     * Returns the count that is reported to the client: the requested one, or the current one if it requested no limit.
+     * The quota of unacked messages may keep the shard's count below the requested one.
      */
     int grantedCount() {
-        return grows ? current.count() : requestedCount;
+        return unlimited ? current.count() : requestedCount;
     }
 
     /** Applies a client's request; see {@link ClientConsumer#setPrefetch}. */
     void change(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> awaited) {
         halted |= request.stops();
-        boolean growing = !halted && request.grows();
-        int count = halted ? 0 : (growing ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();
-        if (!growing && count > current.count() && refuseIfOverQuota(scope, awaited, count)) {
+        boolean ceiling = !halted && request.isCeiling();
+        int count = halted ? 0 : (ceiling ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();
+        if (!ceiling && count > current.count() && refuseIfOverQuota(scope, awaited, count)) {
             return;
         }
-        grows = growing;
+        isCeiling = ceiling;
         requestedCount = count;
         unlimited = request.count() == Integer.MAX_VALUE;
-        int start = Math.max(current.count() > 0 ? 0 : FIRST_GROWING_COUNT, unacked.peakPrefetch());
-        Prefetch wanted = new Prefetch(withinQuota(grows ? Math.min(start, count) : count), bounded.bytes());
+        unacked.prefetches(current.count(), unlimited);
+        Prefetch wanted = new Prefetch(withinQuota(count), bounded.bytes());
         if (awaited != null) {
             response = awaited;
             changeNumber = changeNumber % Integer.MAX_VALUE + 1;
             responseTag = NOT_APPLIED;
         }
-        if (!grows || awaited != null || sharedUnconfirmed || !wanted.equals(current)) {
+        if (!isCeiling || awaited != null || sharedUnconfirmed || !wanted.equals(current)) {
             scope.flow.operations.charge(1);
             set(wanted);
         }
@@ -159,9 +165,10 @@ public final class ConsumerPrefetch {
      */
     public void assign(Prefetch part, boolean withoutLimit, boolean halt, Promise<Long> awaited) {
         halted |= halt;
-        grows = false;
+        isCeiling = false;
         requestedCount = part.count();
         unlimited = withoutLimit;
+        unacked.prefetches(current.count(), unlimited);
         widenedBytes = 0;
         response = awaited;
         changeNumber = changeNumber % Integer.MAX_VALUE + 1;
@@ -177,8 +184,8 @@ public final class ConsumerPrefetch {
     public Change takeLastChange() {
         Promise<Long> due = response;
         response = null;
-        PrefetchRequest last =
-                new PrefetchRequest(unlimited ? Integer.MAX_VALUE : requestedCount, current.bytes(), grows, halted);
+        int count = unlimited ? Integer.MAX_VALUE : requestedCount;
+        PrefetchRequest last = new PrefetchRequest(count, current.bytes(), isCeiling, halted);
         return new Change(last, new Prefetch(requestedCount, current.bytes()), due);
     }
 
@@ -190,24 +197,39 @@ public final class ConsumerPrefetch {
     }
 
     /**
-     * Doubles a growing prefetch that is used up, and restores a prefetch that the quota has reduced. If the quota
-     * prevents that, tries again when the quota has capacity.
+     * Lowers the prefetch if deliveries wait for the quota, so that further messages stay available to other consumers.
+     * Restores a reduced prefetch as far as the quota allows, and tries again later for the rest. Each change is a log
+     * entry, so the prefetch does not follow the quota in small steps.
      *
      * @param settlingCount messages that the client has settled, but whose settlement the shard has not applied
      */
-    void grow(long settlingCount) {
-        long unackedCount = unacked.count() + settlingCount;
-        boolean usedUp = unackedCount >= current.count();
-        if (current.count() >= requestedCount || stopped || grows && !usedUp) {
+    void followQuota(long settlingCount) {
+        if (stopped) {
             return;
         }
-        int wanted = grows ? (int) Math.min(requestedCount, 2 * unackedCount) : requestedCount;
-        int count = withinQuota(wanted);
-        if (count < wanted) {
-            scope.flow.unackedWaiters.add(retry);
+        if (unacked.isLimited() && scope.loop.timers().nowMs() >= nextLoweringMs) {
+            long affordable = unacked.affordable();
+            if (affordable <= current.count() / 2) {
+                nextLoweringMs = scope.loop.timers().nowMs() + LOWER_EVERY_MS;
+                set(new Prefetch((int) affordable, current.bytes()));
+            }
         }
-        // Each change is a log entry, so a prefetch that is not used up does not follow the quota in small steps.
-        if (count > current.count() && (usedUp || count >= Math.min(wanted, 2L * current.count()))) {
+        if (current.count() < requestedCount) {
+            restore(unacked.count() + settlingCount >= current.count());
+        }
+    }
+
+    private void restore(boolean usedUp) {
+        long quota = scope.flow.gate.maxUnacked();
+        if (!usedUp && (unlimited || requestedCount > quota) && current.count() > quota / AMPLE_DIVISOR) {
+            return;
+        }
+        int count = withinQuota(requestedCount);
+        if (count < requestedCount) {
+            scope.flow.prefetchWaiters.add(retry);
+        }
+        long step = Math.max(1, usedUp ? current.count() / STEP_DIVISOR : current.count());
+        if (count >= Math.min(requestedCount, current.count() + step)) {
             set(new Prefetch(count, current.bytes()));
         } else if (usedUp) {
             scope.notifyUnackedFull();
@@ -315,6 +337,6 @@ public final class ConsumerPrefetch {
     /** Stops sending changes, since the consumer leaves. A change that waits for the tenant's rate is dropped. */
     void stop() {
         stopped = true;
-        scope.flow.unackedWaiters.remove(retry);
+        scope.flow.prefetchWaiters.remove(retry);
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session.consumer;
 
 import io.sluice.gateway.flow.Prefetch;
+import io.sluice.gateway.flow.ShortQueues;
 import io.sluice.gateway.session.lookup.PartitionedQueue;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.Backoff;
@@ -149,18 +150,26 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     @Override
     public NodeClients.Consumer view() {
         return new NodeClients.Consumer(
-                queue.address(), prefetch.grantedCount(), deliveries.unacked().count());
+                queue.address(),
+                prefetch.grantedCount(),
+                deliveries.unacked().count(),
+                spec().rank().priority(),
+                deliveries.isTimedOut());
     }
 
     @Override
     public void settle(Outcome outcome, ReturnReason reason, long delayMs, Ranges tags) {
         if (state == State.ACTIVE) {
+            deliveries.ackTimeout().onSettling(outcome, reason, tags);
             settlements.settle(handle, outcome, reason, delayMs, tags);
         }
     }
 
     @Override
     public List<Span> locate(long firstTag, long lastTag) {
+        if (deliveries.isTimedOut()) {
+            deliveries.ackTimeout().recovery.onProgress();
+        }
         return isActive() && lastTag <= deliveries.sentTag() ? List.of(new Span(this, firstTag, lastTag)) : List.of();
     }
 
@@ -226,6 +235,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     public void setPrefetch(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> response) {
         if (state == State.ACTIVE) {
             prefetch.change(request, bounded, response);
+            deliveries.ackTimeout().recovery.onPrefetch(request.count());
             updatePrefetch();
         }
     }
@@ -247,6 +257,11 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     }
 
     @Override
+    public void widenForBursts() {
+        widenPrefetch(ShortQueues.burstBytes(PartitionedQueue.options(scope, queue)));
+    }
+
+    @Override
     public void widenPrefetch(long bytes) {
         if (state == State.ACTIVE) {
             prefetch.widen(bytes);
@@ -258,9 +273,9 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
         return deliveries.ackTimeout();
     }
 
-    /** Lets the prefetch grow, and responds to a pending change of it, if either is due. */
+    /** Lets the prefetch follow the quota, and responds to a pending change of it, if either is due. */
     private void updatePrefetch() {
-        prefetch.grow(batcher().openTags());
+        prefetch.followQuota(batcher().openTags());
         prefetch.respondIfDue(deliveries.sentTag());
     }
 
@@ -274,11 +289,11 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
         } else if (event instanceof ShardEvent.Resumed response && opening.isResumed() && state == State.OPENING) {
             onResumed(response);
         } else if (event instanceof ShardEvent.AckOverdue overdue && checkEpochOrClose(overdue.epoch())) {
-            deliveries.onAckOverdue(overdue);
+            deliveries.onAckOverdue(overdue, batcher());
         } else if (event instanceof ShardEvent.OnTrial trial && checkEpochOrClose(trial.epoch())) {
             deliveries.suspectNotice = trial;
         } else if (event instanceof ShardEvent.RoleChanged changed && checkEpochOrClose(changed.epoch())) {
-            deliveries.onRole(changed.role());
+            deliveries.onRole(changed);
         } else if (event instanceof ShardEvent.ConsumerState reported) {
             reconcile(reported);
         } else if (event instanceof ShardEvent.PrefetchApplied applied && checkEpochOrClose(applied.epoch())) {
@@ -362,7 +377,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
         if (opening.isResumed()) {
             prefetch.send();
         }
-        prefetch.grow(0);
+        prefetch.followQuota(0);
         followNewPartitions();
     }
 

@@ -6,6 +6,7 @@ import io.sluice.gateway.memory.BufferAccount;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.shards.SettleBatcher;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ConsumerListener;
 import io.sluice.gateway.spi.LinkTraits.Trait;
@@ -13,6 +14,7 @@ import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.ConsumerRole;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.queuegroups.api.ShardEvent.OnTrial;
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class Deliveries {
     private static final int TEXT_STEP_COUNT = 64;
     private static final int TEXT_STEP_BYTES = 16 * 1024;
+    /** While this many bytes wait for the quota of unacked messages, further deliveries stay in the log. */
+    private static final int MAX_OVER_QUOTA_BYTES = 256 * 1024;
 
     /**
      * The shard's last notice of a suspect, or of a first delivery that has failed before; null before the first
@@ -61,13 +65,20 @@ public final class Deliveries {
     private long recallFrame;
 
     private ConsumerRole role = ConsumerRole.NONE;
+    private int demotions;
     private int handle;
     private long receivedTag;
     private long sentTag;
     private long deliveredTag;
+    /** The highest tag that stays in the log for now; see {@link MissingDeliveries}. */
+    private long deferredTag;
+
+    private long pendingBytes;
     private long reservedBytes;
     /** Whether deliveries wait for the tenant's quota of unacked messages. */
     private boolean overQuota;
+
+    private boolean closed;
 
     /**
      * With the next two fields, caches the text size of the last step, so that a waiting step is not scanned at each
@@ -102,7 +113,7 @@ public final class Deliveries {
      * Sets the handle under which the client receives the deliveries.
      *
      * @param ackTimeout null for a part of a merged consumer
-     * @param afterEach called after each delivery that was sent or recalled
+     * @param afterEach called after each delivery that was sent or recalled, or that waits for the quota
      */
     void open(int consumerHandle, @Nullable PlainAckTimeout ackTimeout, Runnable afterEach) {
         timeout = ackTimeout;
@@ -113,6 +124,7 @@ public final class Deliveries {
     /** Sends all further events to a merged consumer, which also takes over the ack timeout. */
     public void redirectTo(ConsumerEvents to) {
         mergedListener = to;
+        unacked.join(to.unackedAccount());
         stopTimeout();
         timeout = null;
     }
@@ -126,6 +138,11 @@ public final class Deliveries {
     /** Returns the ack timeout. Must not be called for a part of a merged consumer, or before {@link #open}. */
     AckTimeout ackTimeout() {
         return Objects.requireNonNull(timeout).timeout;
+    }
+
+    /** Returns whether the consumer has timed out; false for a part of a merged consumer. */
+    boolean isTimedOut() {
+        return timeout != null && timeout.timeout.recovery.isTimedOut();
     }
 
     /** Returns the merged consumer's listener for a part, and otherwise the client's link. */
@@ -143,11 +160,13 @@ public final class Deliveries {
     }
 
     /** Applies a role that the shard reports. Ignores a repeated or an outdated report. */
-    void onRole(ConsumerRole reported) {
+    void onRole(ShardEvent.RoleChanged reported) {
         ConsumerRole before = role;
-        if (reported.compareTo(before) > 0) {
-            role = reported;
-            if (before != ConsumerRole.STANDBY || reported == ConsumerRole.ACTIVE) {
+        if (reported.demotions() > demotions
+                || reported.demotions() == demotions && reported.role().compareTo(before) > 0) {
+            role = reported.role();
+            demotions = reported.demotions();
+            if (before == ConsumerRole.NONE || (before == ConsumerRole.ACTIVE) != (role == ConsumerRole.ACTIVE)) {
                 announceRole();
             }
         }
@@ -159,8 +178,10 @@ public final class Deliveries {
         }
     }
 
-    void onAckOverdue(AckOverdue overdue) {
-        if (mergedListener != null) {
+    void onAckOverdue(AckOverdue overdue, SettleBatcher batcher) {
+        if (overdue.tag() == AckOverdue.TIMED_OUT) {
+            batcher.reportRecovery();
+        } else if (mergedListener != null) {
             mergedListener.onAckOverdue(overdue);
         } else if (timeout != null) {
             timeout.onOverdue(overdue);
@@ -176,10 +197,29 @@ public final class Deliveries {
     private void dropRecalled() {
         while (recallFrame > 0 && !pending.isEmpty() && pending.getFirst().settledFrames() < recallFrame) {
             Delivered run = pending.removeFirst();
-            memory.release(run.messages().remaining());
+            releasePending(run.messages().remaining());
             sentTag = run.firstTag() + run.count() - 1;
             afterSend.run();
         }
+    }
+
+    private void releasePending(long bytes) {
+        pendingBytes -= bytes;
+        memory.release(bytes);
+    }
+
+    long deferredTag() {
+        return deferredTag;
+    }
+
+    void deferUpTo(long tag) {
+        deferredTag = tag;
+        countWaiting();
+    }
+
+    /** Reports the unsent deliveries. The shard counts them as unacked, but they do not count towards the quota. */
+    private void countWaiting() {
+        unacked.setWaiting(closed ? 0 : Math.max(receivedTag, deferredTag) - sentTag);
     }
 
     /** Returns the highest tag that was sent to the client or recalled. */
@@ -240,7 +280,8 @@ public final class Deliveries {
             return true;
         }
         unreserve();
-        if (!takeMemory(delivered.messages().remaining())) {
+        if (overQuota && pendingBytes >= MAX_OVER_QUOTA_BYTES
+                || !takeMemory(delivered.messages().remaining())) {
             memory.waitNoMore();
             return false;
         }
@@ -251,6 +292,7 @@ public final class Deliveries {
         } else {
             pending.addLast(delivered);
         }
+        pendingBytes += pending.getLast().messages().remaining();
         receivedTag = last;
         sendPending();
         return true;
@@ -290,6 +332,11 @@ public final class Deliveries {
 
     /** Sends waiting deliveries until a limit is reached, and arranges to continue when that limit allows. */
     void sendPending() {
+        sendWithinLimits();
+        countWaiting();
+    }
+
+    private void sendWithinLimits() {
         for (dropRecalled(); !pending.isEmpty() && scope.peer.writable(); dropRecalled()) {
             int capacity =
                     mergedListener == null ? Integer.MAX_VALUE : mergedListener.requestCapacity(pending.getFirst());
@@ -322,6 +369,7 @@ public final class Deliveries {
             if (overQuota) {
                 scope.flow.unackedWaiters.add(sendPending);
                 scope.notifyUnackedFull();
+                afterSend.run();
                 return;
             }
         }
@@ -372,8 +420,7 @@ public final class Deliveries {
         int step = rules.isEmpty()
                 ? countWithinRate(next)
                 : Math.min(countWithinRate(next), countWithinRules(next, rules));
-        int max = unacked.take(
-                next.firstTag(), Math.min(capacity, step), mergedListener != null && mergedListener.hasUnacked());
+        int max = unacked.take(next.firstTag(), Math.min(capacity, step));
         if (max == 0) {
             return false;
         }
@@ -397,7 +444,7 @@ public final class Deliveries {
         scope.delivered.add(next.count());
         trace.delivered(next);
         // From here on, the link accounts for these bytes.
-        memory.release(bytes);
+        releasePending(bytes);
         listener()
                 .delivered(new ConsumerListener.Run(
                         handle,
@@ -460,7 +507,8 @@ public final class Deliveries {
             Reservation.cancelOutput(scope.peer, sendPending);
         }
         scope.peer.memory().waiters().remove(heapWaiter);
-        pending.forEach(delivered -> memory.release(delivered.messages().remaining()));
+        closed = true;
+        releasePending(pendingBytes);
         pending.clear();
         unacked.release();
         scope.flow.unackedWaiters.remove(sendPending);

@@ -46,8 +46,6 @@ final class MissingDeliveries {
      * report finds the same received tag, nothing has arrived in between.
      */
     private long behindTag = -1;
-    /** The highest deferred tag. Nothing is deferred once the received tag has reached it. */
-    private long deferredTag;
 
     /** The size of the first deferred delivery, which has {@link #nextCount} messages. */
     private long nextBytes;
@@ -104,7 +102,7 @@ final class MissingDeliveries {
     }
 
     private boolean hasDeferred() {
-        return deferredTag > deliveries.receivedTag();
+        return deliveries.deferredTag() > deliveries.receivedTag();
     }
 
     /**
@@ -141,7 +139,7 @@ final class MissingDeliveries {
      */
     private boolean onGap(Delivered delivered) {
         if (hasDeferred()) {
-            deferredTag = Math.max(deferredTag, lastTag(delivered));
+            deliveries.deferUpTo(Math.max(deliveries.deferredTag(), lastTag(delivered)));
             return true;
         }
         if (!requestPending) {
@@ -151,7 +149,7 @@ final class MissingDeliveries {
     }
 
     private void defer(Delivered delivered) {
-        deferredTag = Math.max(deferredTag, lastTag(delivered));
+        deliveries.deferUpTo(Math.max(deliveries.deferredTag(), lastTag(delivered)));
         nextBytes = Math.max(1, delivered.messages().remaining());
         nextCount = delivered.count();
     }
@@ -197,7 +195,7 @@ final class MissingDeliveries {
         if (reported.lastTag() <= received) {
             requestPending = false;
             behindTag = -1;
-            deferredTag = received;
+            deliveries.deferUpTo(received);
             deliveries.unreserve();
         } else if (behindTag != received) {
             behindTag = received;

@@ -7,6 +7,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.TimeOutCommand;
+import io.sluice.queuegroups.api.command.TimeoutState;
 
 /**
  * Connects a consumer that reads one shard, and is no part of a merged consumer, to its {@link AckTimeout}: selects the
@@ -25,6 +26,8 @@ final class PlainAckTimeout implements AckTimeout.Owner {
     private final int handle;
     private final boolean ordersByKey;
     private final UnackedShare unacked;
+    /** The last tag whose timeout counted as a failure. It still counts if its command must be repeated. */
+    private long failedTag;
 
     PlainAckTimeout(SessionScope scope, QueueRef queue, ConsumerSession consumer, int handle, boolean ordersByKey) {
         this.consumer = consumer;
@@ -82,13 +85,22 @@ final class PlainAckTimeout implements AckTimeout.Owner {
     /** Sends the timeout to the shard. If that command is lost, the shard's next notice names the same message. */
     @Override
     public void requeueExpired(long tag, ReturnReason reason, boolean mayClose) {
-        consumer.deliveries().removeUnacked(tag, tag);
+        boolean again = reason == ReturnReason.TIMED_OUT_AGAIN && tag != failedTag;
+        failedTag = again ? failedTag : tag;
+        boolean all = again && timeout.recovery.isTimedOut();
+        consumer.deliveries().removeUnacked(tag, all ? consumer.deliveries().sentTag() : tag);
         timeout.timer.watch(unacked.oldestTag());
-        boolean again = reason == ReturnReason.TIMED_OUT_AGAIN;
         consumer.commands().timeOut(new TimeOutCommand(consumer.batcher().epoch(), tag, mayClose, again));
     }
 
+    /** A timeout reaches the shard with the TIME_OUT or the client's frame that follows. */
+    @Override
+    public void report(TimeoutState state) {
+        consumer.batcher().setTimeoutState(state);
+        consumer.batcher().reportRecovery();
+    }
+
     void close() {
-        timeout.timer.watch(0);
+        timeout.close();
     }
 }

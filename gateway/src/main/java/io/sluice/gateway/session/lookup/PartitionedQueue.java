@@ -119,8 +119,10 @@ public record PartitionedQueue(List<QueueRef> partitions, QueueOptions options) 
 
     private static boolean declares(QueueOptions options, SubscriptionSpec spec) {
         String defaultName = options.get(QueueOption.DEFAULT_SUBSCRIPTION);
-        boolean plain =
-                spec.withExclusive(false).withMode(SubscriptionMode.DEFAULT).equals(SubscriptionSpec.NONE);
+        boolean plain = spec.withExclusive(false)
+                .withMode(SubscriptionMode.DEFAULT)
+                .withoutRank()
+                .equals(SubscriptionSpec.NONE);
         String name = plain ? defaultName : spec.name();
         return options.get(QueueOption.FORM) == GroupForm.WORK
                 || !name.isEmpty() && name.equals(defaultName)

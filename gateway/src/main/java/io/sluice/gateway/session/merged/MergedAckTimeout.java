@@ -10,6 +10,7 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.TimeOutCommand;
+import io.sluice.queuegroups.api.command.TimeoutState;
 
 /**
  * Connects a {@link MergedConsumer} to its {@link AckTimeout}: selects the client's oldest unacked message, and
@@ -23,6 +24,7 @@ final class MergedAckTimeout implements AckTimeout.Owner {
 
     private final MergedTags tags;
     private final MergedSettlements settlements;
+    private final MergedParts parts;
     private final MergedConsumer consumer;
 
     MergedAckTimeout(
@@ -30,9 +32,11 @@ final class MergedAckTimeout implements AckTimeout.Owner {
             QueueRef home,
             MergedTags tags,
             MergedSettlements settlements,
+            MergedParts parts,
             MergedConsumer consumer) {
         this.tags = tags;
         this.settlements = settlements;
+        this.parts = parts;
         this.consumer = consumer;
         this.timeout = new AckTimeout(scope, home, this);
     }
@@ -85,10 +89,28 @@ final class MergedAckTimeout implements AckTimeout.Owner {
 
     @Override
     public void requeueExpired(long tag, ReturnReason reason, boolean mayClose) {
-        if (isActive() && settlements.requeueAsFailed(tag, reason) && mayClose) {
+        if (!isActive()) {
+            return;
+        }
+        boolean lostOthers = reason == ReturnReason.TIMED_OUT_AGAIN && timeout.recovery.isTimedOut()
+                ? settlements.releaseAll() > 1
+                : settlements.requeueAsFailed(tag, reason);
+        if (lostOthers && mayClose) {
             consumer.endAndNotify(ErrorCode.UNAVAILABLE, TimeOutCommand.CLOSED);
-        } else if (isActive()) {
+        } else {
             consumer.tagsChanged();
+        }
+    }
+
+    /** Sends every partition a frame with the state. That frame recalls the deliveries that wait in the gateway. */
+    @Override
+    public void report(TimeoutState state) {
+        for (ConsumerPart part : parts.all()) {
+            if (part.session.isActive()) {
+                part.session.batcher().setTimeoutState(state);
+                part.session.settlements().recall();
+                part.session.settlements().endFrame();
+            }
         }
     }
 
@@ -97,6 +119,6 @@ final class MergedAckTimeout implements AckTimeout.Owner {
     }
 
     void close() {
-        timeout.timer.watch(0);
+        timeout.close();
     }
 }

@@ -1,6 +1,8 @@
 package io.sluice.gateway.session.merged;
 
 import io.sluice.gateway.flow.Prefetch;
+import io.sluice.gateway.flow.ShortQueues;
+import io.sluice.gateway.flow.UnackedAccount;
 import io.sluice.gateway.session.consumer.ClientConsumer;
 import io.sluice.gateway.session.consumer.ConsumerEvents;
 import io.sluice.gateway.session.consumer.ConsumerSession;
@@ -51,6 +53,7 @@ public final class MergedConsumer implements ClientConsumer {
     private final Handles<ClientConsumer> handles;
     private final MergedTags tags;
     private final MergedPrefetch prefetch;
+    private final UnackedAccount unackedAccount;
     private final MergedSettlements settlements;
     private final MergedFrames frames;
     private final MergedParts parts;
@@ -87,13 +90,14 @@ public final class MergedConsumer implements ClientConsumer {
         this.handles = handles;
         this.timers = new CancellableTimers(scope.loop.timers());
         this.tags = new MergedTags(scope.heap.unacked.part(0));
-        this.prefetch = new MergedPrefetch(scope, tags, requested, queue.size());
+        this.prefetch = new MergedPrefetch(scope, tags, requested, queue);
+        this.unackedAccount = new UnackedAccount(scope.flow.gate);
         this.settlements = new MergedSettlements(scope, tags);
         this.frames = settlements.frames;
         this.barrier = new RequeueBarrier(frames, scope.flow.operations, timers, this::closeIfBlocked);
         this.parts = new MergedParts(scope, queue, spec, prefetch, PartListener::new);
         this.opening = new MergedOpening(scope, this, parts, prefetch, settlements, timers);
-        this.ackTimeout = new MergedAckTimeout(scope, queue.home(), tags, settlements, this);
+        this.ackTimeout = new MergedAckTimeout(scope, queue.home(), tags, settlements, parts, this);
         this.progress = new MergedProgress(scope, tags, parts);
         this.unsubscribing = new MergedUnsubscribe(parts.all(), settlements, why -> endAndNotify(why.code, why.reason));
         this.resumable = scope.protocolHas(Trait.RESUMABLE) && scope.clusterAllows(FormatFeature.MERGED_CONSUMERS);
@@ -187,6 +191,7 @@ public final class MergedConsumer implements ClientConsumer {
                     + tags.lastTag());
             return;
         }
+        ackTimeout.timeout.onSettling(outcome, reason, ranges);
         ackTimeout.onSettled(ranges);
         long oldestTag = progress.oldestTag();
         Refusal end = settlements.settle(outcome, reason, delayMs, ranges);
@@ -262,6 +267,7 @@ public final class MergedConsumer implements ClientConsumer {
 
     @Override
     public List<Span> locate(long firstTag, long lastTag) {
+        ackTimeout.timeout.recovery.onProgress();
         return state == State.ACTIVE ? tags.locate(firstTag, lastTag) : List.of();
     }
 
@@ -282,14 +288,24 @@ public final class MergedConsumer implements ClientConsumer {
     @Override
     public NodeClients.Consumer view() {
         return new NodeClients.Consumer(
-                parts.queue().home().address(), prefetch.granted().count(), tags.count());
+                parts.queue().home().address(),
+                prefetch.granted().count(),
+                tags.count(),
+                parts.spec().rank().priority(),
+                ackTimeout.timeout.recovery.isTimedOut());
     }
 
     @Override
     public void setPrefetch(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> response) {
         if (state == State.ACTIVE) {
             prefetch.change(request, bounded, response);
+            ackTimeout.timeout.recovery.onPrefetch(request.count());
         }
+    }
+
+    @Override
+    public void widenForBursts() {
+        widenPrefetch(ShortQueues.burstBytes(parts.queue().options()));
     }
 
     @Override
@@ -480,8 +496,8 @@ public final class MergedConsumer implements ClientConsumer {
         }
 
         @Override
-        public boolean hasUnacked() {
-            return tags.count() > 0;
+        public UnackedAccount unackedAccount() {
+            return unackedAccount;
         }
     }
 }

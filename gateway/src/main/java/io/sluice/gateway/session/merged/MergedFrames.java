@@ -4,6 +4,7 @@ import io.sluice.gateway.shards.SettleBatcher;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.TimeoutState;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +30,7 @@ final class MergedFrames {
     /** Continues the frames of a consumer from before the queue had partitions, and recalls its unsent deliveries. */
     void inherit(ConsumerPart part) {
         SettleBatcher settles = part.session.batcher();
+        settles.setTimeoutState(TimeoutState.NONE);
         count = settles.frames();
         part.requeueFrame = count;
         part.session.settlements().recall();
@@ -92,6 +94,15 @@ final class MergedFrames {
         add(message, Outcome.REQUEUE, reason, Nack.QUEUE_BACKOFF);
         followers.forEach(each -> add(each, Outcome.RELEASE, ReturnReason.NONE, 0));
         message.part().session.settlements().endFrame();
+    }
+
+    /** Requeues messages without a failure, outside the client's frames. */
+    static void release(List<MergedTags.TagRange> messages) {
+        messages.forEach(each -> add(each, Outcome.RELEASE, ReturnReason.NONE, 0));
+        messages.stream()
+                .map(MergedTags.TagRange::part)
+                .distinct()
+                .forEach(part -> part.session.settlements().endFrame());
     }
 
     private static void add(MergedTags.TagRange tags, Outcome outcome, ReturnReason reason, long delayMs) {

@@ -39,6 +39,7 @@ final class MergedParts {
         this.scope = scope;
         this.queue = queue;
         this.spec = spec;
+        prefetch.setPriority(spec.rank().priority());
         this.prefetch = prefetch;
         this.newListener = newListener;
         this.heap = scope.heap.clients.part(0);
@@ -119,6 +120,7 @@ final class MergedParts {
     /** Stores the subscription of a resumed consumer, which is unknown until the first shard responds. */
     void setSpec(SubscriptionSpec reported) {
         spec = reported;
+        prefetch.setPriority(spec.rank().priority());
         chargeHeap();
     }
 

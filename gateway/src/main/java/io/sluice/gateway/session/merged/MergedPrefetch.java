@@ -1,11 +1,14 @@
 package io.sluice.gateway.session.merged;
 
 import io.sluice.gateway.flow.Prefetch;
+import io.sluice.gateway.flow.ShortQueues;
 import io.sluice.gateway.session.consumer.ConsumerPrefetch;
+import io.sluice.gateway.session.lookup.PartitionedQueue;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.ShardSilence;
 import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.Operations.PrefetchRequest;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.vertx.core.Promise;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
@@ -16,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Divides the prefetch of one {@link MergedConsumer} among the partitions, and serves the partitions in rotation within
  * that prefetch. A <em>share</em> is the client's prefetch divided by the partition count; a busy partition gets
- * several.
+ * several. Each partition of a {@linkplain ShortQueues short queue} gets the whole prefetch. A consumer
+ * with a priority above 0 starts with several shares, since a share that is used up lets lower priorities get messages.
  *
  * <p>Each partition may deliver at least one message, so together they may deliver more than the client accepts. A
  * partition whose messages wait in the gateway is <em>waiting</em>. If that lasts, the partition is <em>parked</em>:
@@ -42,10 +46,14 @@ final class MergedPrefetch {
      */
     private static final int WAKE_FACTOR = 4;
 
+    /** The shares that each partition of a consumer with a priority above 0 has at least. */
+    private static final int PRIORITY_SHARES = 16;
+
     final MergedSuspects suspects;
 
     private final SessionScope scope;
     private final MergedTags tags;
+    private final QueueOptions options;
     private final List<ConsumerPart> parts = new ArrayList<>();
     private final ObjectLinkedOpenHashSet<ConsumerPart> waiting = new ObjectLinkedOpenHashSet<>(1);
     private final ObjectLinkedOpenHashSet<ConsumerPart> parked = new ObjectLinkedOpenHashSet<>(1);
@@ -57,7 +65,10 @@ final class MergedPrefetch {
     private @Nullable ConsumerPart served;
 
     private Prefetch limit;
-    /** The count that is divided among the partitions. It is below the limit while the prefetch still grows. */
+    /**
+     * The count that is divided into shares. It is at most the tenant's quota of unacked messages. Otherwise each
+     * partition would check out a whole quota, which would wait here and be unavailable to other consumers.
+     */
     private int dividedCount;
 
     private long widenedBytes;
@@ -65,6 +76,7 @@ final class MergedPrefetch {
     private int nextBytes = 1;
 
     private int partitionCount;
+    private int minShares = 1;
     private int wakeCount = 1;
     /** The consumer's handle; 0 while no message may be sent. */
     private int handle;
@@ -79,18 +91,18 @@ final class MergedPrefetch {
     private boolean reviewScheduled;
     private boolean timerScheduled;
 
-    MergedPrefetch(SessionScope scope, MergedTags tags, Prefetch limit, int partitionCount) {
+    MergedPrefetch(SessionScope scope, MergedTags tags, Prefetch limit, PartitionedQueue queue) {
         this.scope = scope;
         this.tags = tags;
         this.suspects = new MergedSuspects(scope, tags, parts);
         this.limit = limit;
         this.dividedCount = limit.count();
-        this.partitionCount = partitionCount;
+        this.options = queue.options();
+        this.partitionCount = queue.size();
     }
 
-    /** Returns the prefetch that is in effect. While it grows, its count is below the requested one. */
     Prefetch granted() {
-        return new Prefetch(dividedCount, limit.bytes());
+        return limit;
     }
 
     /**
@@ -98,13 +110,22 @@ final class MergedPrefetch {
      * {@link #MIN_BYTES}, and the result never exceeds the client's prefetch.
      */
     Prefetch forShares(int shares) {
-        long count = ((long) dividedCount + partitionCount - 1) / partitionCount * shares;
-        long bytes = Math.max(MIN_BYTES, bytes() / partitionCount + 1) * shares;
-        return new Prefetch((int) Math.min(dividedCount, count), (int) Math.min(bytes(), bytes));
+        if (ShortQueues.isShort(options, dividedCount, bytes())) {
+            return new Prefetch(limit.count(), (int) bytes());
+        }
+        int effective = Math.max(shares, minShares);
+        long count = ((long) dividedCount + partitionCount - 1) / partitionCount * effective;
+        long bytes = Math.max(MIN_BYTES, bytes() / partitionCount + 1) * effective;
+        return new Prefetch((int) Math.min(limit.count(), count), (int) Math.min(bytes(), bytes));
     }
 
     private long bytes() {
         return Math.min(Integer.MAX_VALUE, Math.max(limit.bytes(), widenedBytes));
+    }
+
+    /** Sets the consumer's priority for later shares. Sends no part a new prefetch. */
+    void setPriority(int priority) {
+        minShares = priority > 0 ? PRIORITY_SHARES : 1;
     }
 
     /** Sets the partition count for later shares. Sends no part a new prefetch. */
@@ -137,17 +158,17 @@ final class MergedPrefetch {
     /** Applies a client's request; see {@code ClientConsumer.setPrefetch}. */
     void change(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> awaited) {
         halted |= request.stops();
-        boolean grows = !halted && request.grows();
-        int count = halted ? 0 : (grows ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();
-        if (!grows && count > dividedCount && ConsumerPrefetch.refuseIfOverQuota(scope, awaited, count)) {
+        boolean ceiling = !halted && request.isCeiling();
+        int count = halted ? 0 : (ceiling ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();
+        if (!ceiling && count > limit.count() && ConsumerPrefetch.refuseIfOverQuota(scope, awaited, count)) {
             return;
         }
         scope.flow.operations.charge(1);
         limit = new Prefetch(count, bounded.bytes());
-        dividedCount = grows ? Math.min(count, Math.max(dividedCount, ConsumerPrefetch.FIRST_GROWING_COUNT)) : count;
+        dividedCount = (int) Math.min(count, Math.max(1, scope.flow.gate.maxUnacked()));
         unlimited = request.count() == Integer.MAX_VALUE;
         response = awaited == null ? response : awaited;
-        wakeCount = Math.max(1, Math.min(partitionCount, dividedCount - tags.count()));
+        wakeCount = Math.max(1, Math.min(partitionCount, count - tags.count()));
         if (halted) {
             parked.clear();
         }
@@ -240,10 +261,7 @@ final class MergedPrefetch {
         return capacity;
     }
 
-    /**
-     * Records a sent run. Doubles a growing prefetch that is used up. Otherwise a partition that has used up its shares
-     * gets more, so that it alone can fill the client's prefetch.
-     */
+    /** Records a sent run. A partition that has used up its shares gets more, so that it can fill the prefetch. */
     void onSent(ConsumerPart part, Run run) {
         suspects.onSent(part);
         part.waitingSinceNs = scope.loop.timers().nowNs();
@@ -251,10 +269,7 @@ final class MergedPrefetch {
             wakeCount = 1;
             scheduleReview();
         }
-        if (tags.count() >= dividedCount && dividedCount < limit.count()) {
-            dividedCount = (int) Math.min(limit.count(), 2L * tags.count());
-            assignAll();
-        } else if (part.unackedCount < limit.count()) {
+        if (part.unackedCount < limit.count()) {
             growIfUsedUp(part);
         }
     }
@@ -275,10 +290,19 @@ final class MergedPrefetch {
     /** Doubles a part's shares until they suffice for one more message. Returns whether they have changed. */
     private boolean raiseShares(ConsumerPart part) {
         int before = part.shares;
-        while (part.shares < partitionCount && !fits(part, part.shares)) {
+        while (mayGrow(part) && !fits(part, part.shares)) {
             part.shares *= 2;
         }
         return part.shares != before;
+    }
+
+    /** A part needs more shares than there are partitions only if {@link #dividedCount} is below the prefetch. */
+    private boolean mayGrow(ConsumerPart part) {
+        if (part.shares < partitionCount) {
+            return true;
+        }
+        int count = forShares(part.shares).count();
+        return count < limit.count() && count <= part.unackedCount;
     }
 
     /** Returns whether this many shares cover the part's unacked messages and one more; true if it has none. */

@@ -87,6 +87,15 @@ final class MergedSettlements {
         return !followers.isEmpty();
     }
 
+    /** Requeues all unacked messages without a failure or a settlement by the client. Returns their number. */
+    int releaseAll() {
+        int count = tags.count();
+        List<MergedTags.TagRange> all = new ArrayList<>();
+        tags.take(1, tags.lastTag(), all);
+        MergedFrames.release(all);
+        return count;
+    }
+
     /** Removes tags that a transaction has settled from the unacked ones, here and in their parts. Sends nothing. */
     void onCommitted(Outcome outcome, long firstTag, long lastTag) {
         List<MergedTags.TagRange> named = new ArrayList<>();

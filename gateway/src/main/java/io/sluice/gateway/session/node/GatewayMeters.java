@@ -6,9 +6,12 @@ import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Events;
+import io.sluice.metrics.IgnoredSettings;
 import io.sluice.metrics.Meters;
 import io.sluice.metrics.Meters.Counter;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Partitions;
+import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.RefusedLogins;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -71,6 +74,10 @@ public final class GatewayMeters {
         }
     }
 
+    public IgnoredSettings ignoredSettings() {
+        return events.ignoredSettings();
+    }
+
     /** Records a refusal as a console event. Changes no counter. */
     public void recordRefusal(String tenant, String subject, String text) {
         report(Kind.CLIENT_REFUSED, tenant, subject, text);
@@ -82,6 +89,15 @@ public final class GatewayMeters {
      */
     public void recordTimeout(String tenant, String subject, String text) {
         report(Kind.CLIENT_TIMED_OUT, tenant, subject, text);
+    }
+
+    /** Records as a console event that a consumer has missed its ack timeout. All partitions share one event. */
+    public void recordAckTimeout(Principal client, String address) {
+        String queue = Partitions.plain(address);
+        String text = "A consumer of " + queue + " with API key " + client.keyName() + " has missed its ack timeout, so"
+                + " the message was requeued, and a late ack is ignored. Restart the consumer if it hangs. Otherwise,"
+                + " set the queue's ackTimeoutMs, and any ack timeout of the consumer itself, above the longest job.";
+        report(Kind.CONSUMER_HUNG, client.tenant(), queue, text);
     }
 
     private void report(Kind kind, String tenant, String subject, String text) {

@@ -5,6 +5,7 @@ import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.session.consumer.ClientConsumer;
 import io.sluice.gateway.session.producer.ThrottledPublishes.Precheck;
 import io.sluice.gateway.session.scope.Handles;
+import io.sluice.gateway.session.scope.IgnoredOptions;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.InFlightPublishes;
 import io.sluice.gateway.shards.Route;
@@ -115,6 +116,7 @@ final class PublishWriter {
             unpaid &= bytes == 0;
             temporaryTargets.onSent(publish, checked.sections());
             transactions.onSent(publish);
+            reportIgnoredOptions(publish, checked);
             if (publish.isTransaction()) {
                 commit(inFlight, publish, checked);
             } else {
@@ -129,6 +131,16 @@ final class PublishWriter {
         } else {
             scope.flow.operations.charge(1);
             inFlight.skip(publish.sequenceCount(), publish.cost(), refusal);
+        }
+    }
+
+    private void reportIgnoredOptions(Batch publish, PublishTarget.Checked checked) {
+        int position = publish.messages().position();
+        for (int i = 0; i < checked.sections().size(); i++) {
+            Publish.Section section = publish.sections().get(i);
+            int flags = checked.sections().get(i).flags();
+            IgnoredOptions.published(scope, group.name(), publish, section, position, flags);
+            position += section.bytes();
         }
     }
 

@@ -3,6 +3,7 @@ package io.sluice.gateway.session.producer;
 import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.session.consumer.ClientConsumer;
 import io.sluice.gateway.session.scope.Handles;
+import io.sluice.gateway.session.scope.IgnoredOptions;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.Batch;
@@ -156,6 +157,9 @@ public final class TransactionTarget {
                 continue;
             }
             ClientConsumer consumer = Objects.requireNonNull(consumers.get(each.handle()));
+            if (each.outcome() == Nack.Outcome.REQUEUE && IgnoredOptions.skipsBackoff(scope, each.delayMs())) {
+                IgnoredOptions.skippedBackoff(scope, consumer.view().queue());
+            }
             for (ClientConsumer.Span span : consumer.locate(each.firstTag(), each.lastTag())) {
                 pushed.add(span.session()
                         .inTransaction(new Settlement(

@@ -1,6 +1,7 @@
 package io.sluice.gateway.session.pull;
 
 import io.sluice.gateway.session.lookup.PartitionedQueue;
+import io.sluice.gateway.session.scope.IgnoredOptions;
 import io.sluice.gateway.session.scope.Receipts;
 import io.sluice.gateway.session.scope.SessionHeap;
 import io.sluice.gateway.session.scope.SessionScope;
@@ -8,10 +9,12 @@ import io.sluice.gateway.session.scope.WorkerLeases;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.spi.Operations.Pulled;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
@@ -76,6 +79,12 @@ public final class PullSession {
         if (scope.clientHas(Features.HOLDS)) {
             pending.result.future().onSuccess(pulled -> trackLeases(pulled, PendingReceive.leaseMsOf(pull)));
         }
+        pending.result.future().onSuccess(pulled -> {
+            IgnoredOptions.filtered(scope, pull.queue(), pull.spec().filter());
+            if (!pulled.items().isEmpty()) {
+                IgnoredOptions.leased(scope, pull.queue(), PendingReceive.leaseMsOf(pull));
+            }
+        });
         atOperationRate(() -> pending.start(pull, sessionState));
         return pending.result.future();
     }
@@ -237,13 +246,16 @@ public final class PullSession {
                 countDown();
                 return;
             }
-            var logged = SettleReceiptsCommand.Action.valueOf(action.name());
+            boolean nacks = action == SettleReceipts.Action.REQUEUE && reason == ReturnReason.NONE;
+            if (nacks && IgnoredOptions.skipsBackoff(scope, delayMs)) {
+                IgnoredOptions.skippedBackoff(scope, route.group + "/" + queue);
+            }
             Settlement settlement = new Settlement(
                     delivery.queueId(),
                     delivery.subscriptionId(),
                     delivery.tag(),
                     delivery.position(),
-                    logged,
+                    loggedAction(),
                     reason,
                     delayMs);
             Runnable traced = scope.trace.settling(delivery.note(), route.group, queue, action);
@@ -255,6 +267,13 @@ public final class PullSession {
                 }
                 countDown();
             });
+        }
+
+        private SettleReceiptsCommand.Action loggedAction() {
+            boolean renews = action == SettleReceipts.Action.EXTEND
+                    && scope.protocolHas(Trait.RENEWS_LEASES)
+                    && scope.clusterAllows(FormatFeature.TIMED_PULLS);
+            return renews ? SettleReceiptsCommand.Action.RENEW : SettleReceiptsCommand.Action.valueOf(action.name());
         }
 
         private void countDown() {

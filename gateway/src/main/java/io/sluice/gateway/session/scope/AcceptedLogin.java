@@ -1,10 +1,11 @@
 package io.sluice.gateway.session.scope;
 
+import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.session.node.ResumeTokens.Ticket;
+import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientConnection.BatchLimit;
 import io.sluice.gateway.spi.ClientLink.Welcome;
-import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.Principal;
@@ -59,9 +60,9 @@ public record AcceptedLogin(
         return rate == null ? Long.MAX_VALUE : Math.max(1, rate.perSecond() / BATCHES_PER_SECOND);
     }
 
-    /** Returns the prefetch for a client that names none: the protocol's default, within the tenant's quota. */
-    public int defaultPrefetch(LinkTraits protocol) {
-        return (int) Math.max(1, Math.min(protocol.usualPrefetch(), flow.gate.maxUnacked()));
+    /** Implements {@link ClientConnection#firstPrefetch}. */
+    public int firstPrefetch(int wantedCount) {
+        return Prefetch.firstCount(wantedCount, flow.gate.maxUnacked());
     }
 
     /** Returns the lower of the node's and the tenant's limits on the size of a message. */

@@ -43,6 +43,8 @@ public final class SessionScope {
     public static final int OPERATIONS_EACH = 2;
 
     private static final long UNACKED_NOTICE_EVERY_NS = 10_000_000_000L;
+    /** A consumer that waits for the quota retries more often than this. */
+    private static final long UNACKED_WAIT_NS = 1_000_000_000L;
 
     public final SessionLoop loop;
     public final ShardLink shards;
@@ -84,6 +86,7 @@ public final class SessionScope {
     private int notifiedPublishEpisode;
     private int notifiedDeliverEpisode;
     private long nextUnackedNoticeNs;
+    private long unackedWaitEndNs;
 
     /**
      * The timer of a message that has timed out in the queue at {@code address}. The client may still be working on
@@ -108,6 +111,7 @@ public final class SessionScope {
         this.delivered = new RateMeter(nowNs);
         this.connection = connection;
         this.nextUnackedNoticeNs = nowNs;
+        this.unackedWaitEndNs = nowNs;
         this.features = login.welcome().features();
     }
 
@@ -258,12 +262,18 @@ public final class SessionScope {
      */
     public void notifyUnackedFull() {
         long nowNs = loop.timers().nowNs();
+        unackedWaitEndNs = nowNs + UNACKED_WAIT_NS;
         if (nowNs - nextUnackedNoticeNs >= 0) {
             nextUnackedNoticeNs = nowNs + UNACKED_NOTICE_EVERY_NS;
             flow.gate.awaitsUnacked();
             link.throttled(new Throttling(
                     "unackedMessages", "tenant", /* waitMs= */ 0, /* tokensLeft= */ 0, /* perSecond= */ 0));
         }
+    }
+
+    /** Returns whether a consumer has waited for the quota of unacked messages within the last second. */
+    public boolean waitsForUnackedQuota() {
+        return loop.timers().nowNs() - unackedWaitEndNs < 0;
     }
 
     private void notifyThrottled(Throttle throttle) {

@@ -41,6 +41,9 @@ public final class AckTimer {
     /** 0 while the timer is not enforced. */
     private long timeoutMs;
 
+    /** The timeout of every message, whatever {@link #enforce} is given; 0 if there is none. */
+    private long ownTimeoutMs;
+
     private long notBeforeMs = Long.MIN_VALUE;
     private long graceEndMs = NO_GRACE;
     /** The tag of the message whose settlement ends the grace period; 0 if any settlement ends it. */
@@ -69,6 +72,11 @@ public final class AckTimer {
         return tag;
     }
 
+    /** Returns the timeout of the timed message, or 0 if none is enforced. */
+    public long timeoutMs() {
+        return timeoutMs;
+    }
+
     /**
      * Sets the message to time. A new message does not time out before {@link #enforce} is called.
      *
@@ -77,10 +85,16 @@ public final class AckTimer {
     public void watch(long oldestTag) {
         if (oldestTag != tag) {
             tag = oldestTag;
-            timeoutMs = 0;
             notBeforeMs = Long.MIN_VALUE;
             restart();
+            enforce(0);
         }
+    }
+
+    /** Enforces this timeout for every message from now on, in place of the one that {@link #enforce} is given. */
+    public void setOwnTimeout(long ms) {
+        ownTimeoutMs = ms;
+        enforce(timeoutMs);
     }
 
     public void restart() {
@@ -89,7 +103,7 @@ public final class AckTimer {
 
     /** Sets the timeout of the timed message. The time since {@link #watch} counts towards it. */
     public void enforce(long ms) {
-        timeoutMs = tag == 0 ? 0 : ms;
+        timeoutMs = tag == 0 ? 0 : ownTimeoutMs > 0 ? ownTimeoutMs : ms;
         if (timeoutMs > 0 && !armed) {
             await(dueMs() - nowMs());
         }

@@ -53,6 +53,7 @@ public final class AdapterConsumer {
         this.unackedBytes = new UnackedBytes(
                 granted.prefetchBytes(), bytes -> control().ifPresent(core -> core.widenPrefetch(bytes)));
         control().ifPresent(core -> core.ackTiming().written(0));
+        control().ifPresent(ConsumerControl::widenForBursts);
     }
 
     /**
@@ -111,12 +112,19 @@ public final class AdapterConsumer {
         control().ifPresent(core -> core.failUnsettledAtEnd(() -> session.isSentAway() ? 0 : writtenTag));
     }
 
-    /**
-     * Keeps the queue's ack timeout from expiring for this long, because the adapter's own timeout has just requeued a
-     * message; see {@link ConsumerControl.AckTiming#grantGrace}.
-     */
-    public void grantGrace(long ms) {
-        control().ifPresent(core -> core.ackTiming().grantGrace(ms));
+    /** Reports that the adapter's own timeout has expired; see {@link ConsumerControl.AckTiming#timedOut}. */
+    public void timedOut(long timeoutMs, long graceMs) {
+        control().ifPresent(core -> core.ackTiming().timedOut(timeoutMs, graceMs));
+    }
+
+    /** See {@link ConsumerControl.AckTiming#isTimedOut}. */
+    public boolean isTimedOut() {
+        return control().map(core -> core.ackTiming().isTimedOut()).orElse(false);
+    }
+
+    /** Replaces the queue's ack timeout for this consumer; see {@link ConsumerControl.AckTiming#setTimeout}. */
+    public void setAckTimeout(long ms) {
+        control().ifPresent(core -> core.ackTiming().setTimeout(ms));
     }
 
     /**
@@ -220,8 +228,11 @@ public final class AdapterConsumer {
         }
     }
 
-    /** Lets the prefetch grow up to this count as it is used. {@link Integer#MAX_VALUE} stands for no limit. */
-    public void growPrefetch(int count) {
+    /**
+     * Sets the prefetch to this count, or to as much of it as the tenant's quota allows. {@link Integer#MAX_VALUE}
+     * stands for no limit.
+     */
+    public void limitPrefetch(int count) {
         session.core.run(core ->
                 core.setPrefetch(handle, new PrefetchRequest(count, granted.prefetchBytes(), true, false), null));
     }
@@ -229,9 +240,11 @@ public final class AdapterConsumer {
     /**
      * Changes the prefetch. The future completes when the change is effective. It never completes if a later change
      * replaces this one, or the consumer ends.
+     *
+     * @param isCeiling see {@link PrefetchRequest}
      */
-    public Future<?> setPrefetch(int count, int bytes, boolean grows) {
-        return changePrefetch(new PrefetchRequest(count, bytes, grows, false));
+    public Future<?> setPrefetch(int count, int bytes, boolean isCeiling) {
+        return changePrefetch(new PrefetchRequest(count, bytes, isCeiling, false));
     }
 
     /**
@@ -239,7 +252,7 @@ public final class AdapterConsumer {
      */
     public Future<?> stop() {
         return changePrefetch(
-                new PrefetchRequest(/* count= */ 0, /* bytes= */ 1, /* grows= */ false, /* stops= */ true));
+                new PrefetchRequest(/* count= */ 0, /* bytes= */ 1, /* isCeiling= */ false, /* stops= */ true));
     }
 
     private Future<?> changePrefetch(PrefetchRequest requested) {

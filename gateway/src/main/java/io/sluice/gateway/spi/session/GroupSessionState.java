@@ -54,8 +54,8 @@ public final class GroupSessionState implements AdapterClient {
     private static final int ENTRY_HEAP_BYTES = 128;
     private static final int SMALL_READ_BYTES = 16 * 1024;
 
-    private final Key key;
-    private final LoopServices services;
+    final Key key;
+    final LoopServices services;
     private final Runnable whenEnded;
     private final Function<Failure, RuntimeException> failures;
     private final AdapterSession gateway;

@@ -85,6 +85,17 @@ final class AckTimeoutTest {
         rig.tenants.rules(AdapterRig.ACME, new ScopedLimit("queue:" + queue, rate, 1, 1, false));
     }
 
+    private long unacked() {
+        return rig.stats(QUEUE).unacked();
+    }
+
+    /** Subscribes a further consumer, and returns the failure counts of the messages that it gets. */
+    private List<Integer> failuresOfReady() {
+        return client(PLAIN).subscribe(100, NONE).read().stream()
+                .map(got -> got.run().failureCount())
+                .toList();
+    }
+
     private static int maxFailures(PartitionClient... clients) {
         return Stream.of(clients)
                 .flatMap(client -> client.link.all(Deliver.class).stream())
@@ -164,10 +175,10 @@ final class AckTimeoutTest {
         publishResults(worker, 20);
         rig.passEverywhere(20_000);
         assertThat(worker.link.all(Confirm.class)).hasSize(20);
-        assertThat(worker.read()).isEmpty();
+        assertThat(unacked()).isOne();
 
         rig.passEverywhere(TIMEOUT_MS + STEP_MS);
-        assertThat(worker.read()).as("then it hangs").hasSize(1);
+        assertThat(unacked()).as("then it hangs").isZero();
     }
 
     @ParameterizedTest
@@ -278,9 +289,9 @@ final class AckTimeoutTest {
         worker.read();
         publishResults(worker, 200);
         rig.passEverywhere(AckTimer.MIN_HELD_MS + TIMEOUT_MS - STEP_MS);
-        assertThat(worker.read()).isEmpty();
+        assertThat(unacked()).isOne();
         rig.passEverywhere(2 * STEP_MS);
-        assertThat(worker.read()).hasSize(1);
+        assertThat(unacked()).isZero();
     }
 
     /** A worker with one thread, whose first job takes that long. Returns the bodies of its jobs. */
@@ -346,12 +357,15 @@ final class AckTimeoutTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void aClientThatSettlesNothingGetsOneGrace(int partitions) {
-        define(partitions, "k:0");
-        PartitionClient hung = client(PLAIN).subscribe(1, NONE);
+        define(partitions, ofOwnKeys(5));
+        PartitionClient hung = client(PLAIN).subscribe(10, NONE);
         rig.passEverywhere((1 + AckTimer.GRACE_TIMEOUTS) * TIMEOUT_MS - STEP_MS);
-        assertThat(maxFailures(hung)).isEqualTo(1);
-        rig.passEverywhere(TIMEOUT_MS + 4 * STEP_MS);
-        assertThat(maxFailures(hung)).isEqualTo(3);
+        assertThat(unacked()).isEqualTo(4);
+        rig.passEverywhere(4 * STEP_MS);
+        assertThat(unacked()).isZero();
+        rig.passEverywhere(30 * TIMEOUT_MS);
+        assertThat(hung.read()).hasSize(5);
+        assertThat(failuresOfReady()).containsExactly(1, 0, 0, 0, 0);
     }
 
     @ParameterizedTest
@@ -361,9 +375,9 @@ final class AckTimeoutTest {
         PartitionClient frozen = client(CURRENT).subscribe(1, NONE);
         rig.passEverywhere(TIMEOUT_MS + AckTimeout.RESPONSE_WAIT_MS - STEP_MS);
         assertThat(frozen.link.all(AckOverdue.class)).hasSize(1);
-        assertThat(maxFailures(frozen)).isZero();
+        assertThat(unacked()).isOne();
         rig.passEverywhere(3 * STEP_MS);
-        assertThat(maxFailures(frozen)).isEqualTo(1);
+        assertThat(failuresOfReady()).containsExactly(1);
     }
 
     @ParameterizedTest
@@ -402,12 +416,11 @@ final class AckTimeoutTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void aRedeliveryThatWaitsForItsKeyKeepsTheGraceWhileOtherKeysAreAcked(int partitions) {
-        define(partitions, "k:0");
+        define(partitions, "k:0", "other:0");
         PartitionClient worker = client(OF_FORMAT_5).subscribe(3, NONE);
         rig.passEverywhere(TIMEOUT_MS + 2 * STEP_MS);
-        assertThat(worker.read()).hasSize(2);
-        client(PLAIN).publish(0, "other:0");
-        assertThat(worker.drain()).hasSize(1);
+        worker.ack(worker.read().get(1));
+        assertThat(worker.read()).hasSize(1);
         rig.passEverywhere(3 * TIMEOUT_MS);
 
         assertThat(maxFailures(worker)).isEqualTo(1);
@@ -446,22 +459,21 @@ final class AckTimeoutTest {
     }
 
     @Test
-    void aMessageKeepsFailingIfAllConsumersAreSilent() {
+    void aMessageFailsOnceForEachSilentConsumer() {
         define(1, "k:0");
         PartitionClient first = client(PLAIN).subscribe(1, NONE);
         PartitionClient second = client(PLAIN).subscribe(1, NONE);
         rig.passEverywhere(25 * TIMEOUT_MS);
-        assertThat(maxFailures(first, second)).isGreaterThan(3);
+        assertThat(List.of(first.read(), second.read())).allMatch(got -> got.size() == 1);
+        assertThat(failuresOfReady()).containsExactly(2);
     }
 
     @Test
     void aFrozenClientFailsOnlyTheJobThatItHasStarted() {
         define(1, ofOwnKeys(3));
-        PartitionClient frozen = client(CURRENT).subscribe(10, NONE);
-        rig.passEverywhere(AckTimeout.FROZEN_WAIT_MS);
-        assertThat(frozen.read())
-                .filteredOn(got -> got.run().failureCount() > 0)
-                .hasSize(1);
+        client(CURRENT).subscribe(10, NONE);
+        rig.passEverywhere(2 * AckTimeout.FROZEN_WAIT_MS);
+        assertThat(failuresOfReady()).containsExactly(1, 0, 0);
     }
 
     @Test
@@ -483,9 +495,9 @@ final class AckTimeoutTest {
     @Test
     void aTimeoutThatIsLostOnTheBusIsRepeated() {
         define(1, "k:0");
-        PartitionClient hung = client(PLAIN).subscribe(1, NONE);
+        client(PLAIN).subscribe(1, NONE);
         rig.shards.drop(CommandType.TIME_OUT, 1);
         rig.passEverywhere((2 + AckTimer.GRACE_TIMEOUTS) * TIMEOUT_MS - STEP_MS);
-        assertThat(maxFailures(hung)).isEqualTo(1);
+        assertThat(failuresOfReady()).containsExactly(1);
     }
 }

@@ -20,6 +20,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,7 +39,7 @@ final class ActiveConsumerTest {
     }
 
     private PartitionClient client() {
-        return new PartitionClient(rig, new byte[0], PLAIN | Features.ACTIVE_CONSUMER);
+        return new PartitionClient(rig, new byte[0], PLAIN | Features.ACTIVE_CONSUMER | Features.CONSUMER_PRIORITIES);
     }
 
     private static List<Boolean> notices(PartitionClient client) {
@@ -58,8 +59,10 @@ final class ActiveConsumerTest {
     @ValueSource(ints = {1, 3})
     void aConsumerWithoutPrefetchStaysActiveUntilItLeaves(int partitions) {
         define(partitions);
-        PartitionClient first = client().subscribe(0, SINGLE);
-        PartitionClient second = client().subscribe(10, SINGLE);
+        // With equal priorities, they would divide the partitions.
+        int step = partitions == 1 ? 0 : 1;
+        PartitionClient first = client().subscribe(0, SINGLE.withPriority(2 * step));
+        PartitionClient second = client().subscribe(10, SINGLE.withPriority(step));
         PartitionClient unaware = new PartitionClient(rig, new byte[0], PLAIN).subscribe(10, SINGLE);
         client().publish(partitions - 1, "k:1", "k:2", "k:3");
         pass(25, first, second, unaware);
@@ -74,6 +77,73 @@ final class ActiveConsumerTest {
         assertThat(notices(second)).containsExactly(false, true);
         assertThat(second.drain()).containsExactly("k:1", "k:2", "k:3");
         assertThat(notices(unaware)).isEmpty();
+    }
+
+    /** Publishes one message to each of six partitions, and returns how many of them each client gets. */
+    private List<Integer> shares(PartitionClient... clients) {
+        for (int partition = 0; partition < 6; partition++) {
+            client().publish(partition, "k:" + partition);
+        }
+        return Stream.of(clients).map(client -> client.drain().size()).toList();
+    }
+
+    @Test
+    void consumersDivideThePartitionsAgainWhenOneJoinsOrLeaves() {
+        define(6);
+        PartitionClient first = client().subscribe(60, SINGLE);
+        PartitionClient backup = client().subscribe(60, SINGLE.withPriority(-1));
+        PartitionClient second = client().subscribe(60, SINGLE);
+        assertThat(shares(first, second, backup)).containsExactly(3, 3, 0);
+        PartitionClient third = client().subscribe(60, SINGLE);
+        assertThat(shares(first, second, third)).containsExactly(2, 2, 2);
+        first.send(new Unsubscribe(first.handle));
+        assertThat(shares(second, third, backup)).containsExactly(3, 3, 0);
+    }
+
+    @Test
+    void consumersDivideAddedPartitions() {
+        define(1);
+        PartitionClient first = client().subscribe(60, SINGLE);
+        PartitionClient second = client().subscribe(60, SINGLE);
+        define(6);
+        pass(2, first, second);
+        assertThat(shares(first, second)).containsExactly(3, 3);
+    }
+
+    @Test
+    void aPartitionMovesOnlyWhenItsMessagesAreSettled() {
+        define(6);
+        PartitionClient first = client().subscribe(60, SINGLE);
+        for (int partition = 0; partition < 6; partition++) {
+            client().publish(partition, "k:old");
+        }
+        List<PartitionClient.Got> unacked = first.read();
+        PartitionClient second = client().subscribe(60, SINGLE);
+        assertThat(shares(second)).containsExactly(0);
+        unacked.forEach(first::ack);
+        assertThat(second.drain()).hasSize(3).doesNotContain("k:old");
+    }
+
+    @Test
+    void aConsumerIsToldEachTimeThatItLosesOrRegainsTheRole() {
+        define(1);
+        PartitionClient backup = client().subscribe(1, SINGLE);
+        PartitionClient primary = client().subscribe(1, SINGLE.withPriority(1));
+        rig.shards.drop(ShardEvent.RoleChanged.class, 1);
+        primary.send(new Unsubscribe(primary.handle));
+        pass(11, backup);
+        assertThat(notices(primary)).containsExactly(true);
+        assertThat(notices(backup)).containsExactly(true, false, true);
+    }
+
+    @Test
+    void formatSixRefusesAPriorityAndDividesNoPartitions() {
+        rig = new AdapterRig(false, 6);
+        define(6);
+        Subscribe ranked = new Subscribe(1, 1, 0, QUEUE, SINGLE.withPriority(1));
+        assertThat(client().send(ranked).link.last(Failure.class).message()).contains("consumer priorities");
+        assertThat(shares(client().subscribe(60, SINGLE), client().subscribe(60, SINGLE)))
+                .containsExactly(6, 0);
     }
 
     @Test

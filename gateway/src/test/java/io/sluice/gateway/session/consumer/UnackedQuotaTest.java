@@ -13,7 +13,9 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Throttled;
 import io.sluice.protocol.frame.Unsubscribe;
+import io.sluice.tenantmanager.api.UnackedCounts;
 import java.util.Collections;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class UnackedQuotaTest {
@@ -21,10 +23,12 @@ final class UnackedQuotaTest {
     private final FakeGate gate = harness.tenants.gate(Harness.ACME);
     private final Client first = harness.connected("acme");
     private final Client second = harness.connected("acme");
+    private int producerCount;
 
     private void publish(int count) {
-        first.send(TestClient.publish(
-                first.openProducer("p"),
+        Client producer = harness.connected("acme");
+        producer.send(TestClient.publish(
+                producer.openProducer("p" + producerCount++),
                 1,
                 "created",
                 Collections.nCopies(count, "m").toArray(String[]::new)));
@@ -66,6 +70,85 @@ final class UnackedQuotaTest {
         first.send(new Unsubscribe(handle));
         harness.time.pass(100);
         assertThat(received(second)).isEqualTo(8);
+    }
+
+    private static void ackAll(Client client, int handle) {
+        client.send(new Ack(handle, Ranges.of(1, received(client))));
+    }
+
+    @Test
+    void hungConsumersLeaveAWorkingOneAShareWithinTheReserve() {
+        gate.maxUnacked = 1_000;
+        IntStream.range(0, 8).forEach(number -> publish(500));
+        IntStream.range(0, 14).forEach(number -> first.subscribe(1_000));
+        int handle = second.subscribe(1_000);
+        for (int round = 0; round < 10; round++) {
+            ackAll(second, handle);
+        }
+
+        int before = received(second);
+        ackAll(second, handle);
+        assertThat(received(second) - before).isGreaterThan(15);
+        assertThat(gate.unacked()).isLessThanOrEqualTo(1_250);
+    }
+
+    @Test
+    void aConsumerThatAcksInBatchesProgressesBesideAHungOne() {
+        gate.maxUnacked = 1_000;
+        IntStream.range(0, 4).forEach(number -> publish(500));
+        first.subscribe(1_000);
+        int handle = second.subscribe(100);
+        for (int batch = 1; batch <= 5; batch++) {
+            assertThat(received(second)).isEqualTo(100 * batch);
+            ackAll(second, handle);
+        }
+    }
+
+    @Test
+    void aSlowConsumerThatCameFirstEndsWithHalfOfTheQuota() {
+        gate.maxUnacked = 400;
+        IntStream.range(0, 12).forEach(number -> publish(500));
+        int slow = first.subscribe(400);
+        int late = second.subscribe(400);
+        assertThat(received(first)).isEqualTo(400);
+        for (int acked = 10; acked <= 2_000; acked += 10) {
+            first.send(new Ack(slow, Ranges.of(acked - 9, acked)));
+            second.send(new Ack(late, Ranges.of(acked - 9, acked)));
+            harness.time.pass(20);
+            assertThat(gate.unacked()).isLessThanOrEqualTo(500);
+        }
+
+        assertThat(received(first) - 2_000).isBetween(170, 230);
+        assertThat(received(second) - 2_000).isBetween(170, 230);
+    }
+
+    @Test
+    void consumersWithoutUnackedMessagesDoNotCount() {
+        gate.maxUnacked = 100;
+        publish(300);
+        int handle = first.subscribe(100);
+        second.subscribe(100);
+        assertThat(gate.unackedCounts().here().consumers()).isEqualTo(2);
+
+        second.connection.closed();
+        first.send(new Unsubscribe(handle));
+        assertThat(gate.unackedCounts().here()).isEqualTo(UnackedCounts.Values.NONE);
+    }
+
+    @Test
+    void aPrefetchIsLoweredWhileItsDeliveriesWaitForTheQuota() {
+        gate.maxUnacked = 100;
+        int handle = first.subscribe(100);
+        gate.takeUnacked(100, 0, 0);
+        publish(30);
+        assertThat(gate.unackedCounts().here().waiting()).isEqualTo(30 - received(first));
+        publish(30);
+        assertThat(harness.shards.ready(Harness.ACME_CREATED)).isEqualTo(30);
+
+        gate.releaseUnacked(100);
+        ackAll(first, handle);
+        harness.time.pass(100);
+        assertThat(received(first)).isEqualTo(60);
     }
 
     @Test

@@ -10,10 +10,13 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.Subscribe;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** As without partitions, a consumer gets a further message while it has less than its prefetch. */
 final class MergedPrefetchTest {
@@ -44,6 +47,62 @@ final class MergedPrefetchTest {
         }
 
         assertThat(countWithoutAcks(1 << 20)).isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 16})
+    void aShortQueueDropsNothingOfABurstThatFitsThePrefetch(long partitions) {
+        AdapterRig own = new AdapterRig();
+        own.admin.makeQueue(
+                QUEUE,
+                Map.of("partitions", partitions, "maxMessages", 10L, "bounds", "ready", "overflow", "drop-oldest"));
+        own.time.run();
+        PartitionClient client = new PartitionClient(own, new byte[0]).subscribe(1, NONE);
+        client.send(SetPrefetch.growing(client.handle, 250));
+
+        new PartitionClient(own, new byte[0])
+                .publish(0, Collections.nCopies(150, "k:m").toArray(String[]::new));
+        own.passEverywhere(1_000);
+
+        assertThat(client.read()).hasSize(150);
+    }
+
+    @Test
+    void aBackupGetsNothingOfABurstIntoOnePartitionThatFitsTheMainConsumer() {
+        PartitionClient main = new PartitionClient(rig, new byte[0]).subscribe(50, NONE.withPriority(1));
+        PartitionClient backup = new PartitionClient(rig, new byte[0]).subscribe(50, NONE);
+
+        producer.publish(3, IntStream.range(0, 40).mapToObj(key -> key + ":m").toArray(String[]::new));
+        rig.passEverywhere(1_000);
+
+        assertThat(main.read()).hasSize(40);
+        assertThat(backup.read()).isEmpty();
+    }
+
+    @Test
+    void aConsumerWithoutALimitLeavesTheBacklogBeyondTheQuotaToNewWorkers() {
+        rig.tenants.gate(AdapterRig.ACME).maxUnacked = 160;
+        String[] bodies = Collections.nCopies(100, "k:m").toArray(String[]::new);
+        IntStream.range(0, 16).forEach(partition -> producer.publish(partition, bodies));
+        PartitionClient hung = new PartitionClient(rig, new byte[0]).subscribe(1, NONE);
+        hung.send(SetPrefetch.growing(hung.handle, Integer.MAX_VALUE));
+        rig.passEverywhere(1_000);
+
+        assertThat(hung.read()).hasSize(120);
+        assertThat(heldByThePartitions()).isLessThanOrEqualTo(2 * 160);
+    }
+
+    @Test
+    void onePartitionFillsAPrefetchAfterTheQuotaWasRaised() {
+        rig.tenants.gate(AdapterRig.ACME).maxUnacked = 32;
+        PartitionClient client = new PartitionClient(rig, new byte[0]).subscribe(1, NONE);
+        client.send(SetPrefetch.growing(client.handle, 200));
+        rig.tenants.gate(AdapterRig.ACME).maxUnacked = 1_000;
+
+        producer.publish(3, Collections.nCopies(300, "k:m").toArray(String[]::new));
+        rig.passEverywhere(1_000);
+
+        assertThat(client.read()).hasSize(200);
     }
 
     @Test

@@ -69,6 +69,24 @@ final class ClientListTest {
     }
 
     @Test
+    void theQuotaOfUnackedMessagesIsNamedWhileAConsumerWaitsForIt() {
+        FakeGate gate = harness.tenants.gate(Harness.ACME);
+        gate.maxUnacked = 4;
+        gate.takeUnacked(4, /* minCount= */ 0, /* spareCount= */ 0);
+        Client client = connectedLater("acme");
+        client.subscribe(4);
+        assertThat(find(0, "", "", 1).get(0).activity().heldBy()).isEmpty();
+
+        client.send(TestClient.publish(client.openProducer(""), 1, "created", "a", "b", "c"));
+        harness.time.pass(3_000);
+        assertThat(find(0, "", "", 1).get(0).activity().heldBy()).containsExactly("unackedMessages");
+
+        gate.releaseUnacked(4);
+        harness.time.pass(1_200);
+        assertThat(find(0, "", "", 1).get(0).activity().heldBy()).isEmpty();
+    }
+
+    @Test
     void aRateLimitIsNamedAlsoBetweenTwoPauses() {
         FakeGate gate = harness.tenants.gate(Harness.ACME);
         gate.publishWaitNs = 100_000_000;
