@@ -19,6 +19,7 @@ import io.sluice.protocol.ErrorCode;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.security.SaslCode;
@@ -173,6 +174,7 @@ final class AmqpConnection extends SocketAdapterClient {
             end(dismissal.error());
             return;
         }
+        core.nameClient(Objects.toString(open.getContainerId(), ""));
         writer.limitFrames(open.getMaxFrameSize());
         container = new Container(this, open);
         await(container.claim(open).onComplete(claimed -> {

@@ -80,7 +80,9 @@ final class ConsumerLink implements LinkRole, CreditPrefetch.Receiver {
         if (options.get(QueueOption.FORM) == GroupForm.WORK) {
             return null;
         }
-        return spec.equals(SubscriptionSpec.NONE) ? options.get(QueueOption.DEFAULT_SUBSCRIPTION) : spec.name();
+        return spec.withoutRank().equals(SubscriptionSpec.NONE)
+                ? options.get(QueueOption.DEFAULT_SUBSCRIPTION)
+                : spec.name();
     }
 
     Future<AdapterConsumer> subscribe() {

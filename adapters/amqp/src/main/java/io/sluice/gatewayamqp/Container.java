@@ -60,8 +60,10 @@ final class Container {
 
     /** Completes with whether the connection holds its id alone. */
     Future<Boolean> claim(Open open) {
-        boolean wanted = Capabilities.has(open.getDesiredCapabilities(), Capabilities.SOLE_CONNECTION);
-        return wanted && !GENERATED_ID.matcher(id).matches() ? destinations.claim(id) : Future.succeededFuture(false);
+        boolean wanted = Capabilities.has(open.getDesiredCapabilities(), Capabilities.SOLE_CONNECTION)
+                && !GENERATED_ID.matcher(id).matches();
+        return (wanted ? destinations.claim(id) : Future.succeededFuture(false))
+                .onSuccess(claimed -> new LinkSettings(this, "").opened(open, wanted && !claimed));
     }
 
     void serve(int channel, Performative performative, ByteBuffer payload) {

@@ -8,6 +8,7 @@ import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.MappedNames;
@@ -67,7 +68,22 @@ final class Destinations {
     }
 
     AmqpAddress parse(@Nullable String address, @Nullable GroupForm wanted) {
-        return AmqpAddress.parse(address, wanted, group);
+        return AmqpAddress.parse(
+                omitsParameters(address) ? AddressParameters.of(address).plainAddress() : address, wanted, group);
+    }
+
+    /**
+     * Whether the address has parameters that are not part of its name. Up to format version 6 they were. They still
+     * are if a queue has that name, and in {@code ADDRESS::QUEUE}, since messages may wait under the whole name.
+     */
+    boolean omitsParameters(@Nullable String address) {
+        if (!AddressParameters.of(address).hasKnown()
+                || !FormatFeature.ADDRESS_PARAMETERS.isIn(
+                        connection.node.directory().version())) {
+            return false;
+        }
+        AmqpAddress whole = AmqpAddress.parse(address, null, group);
+        return whole.member().isEmpty() && maker.defined(whole.queue()) == null;
     }
 
     /** Completes with false if the key has no access to the group of client ids, or the tenant no room for it. */

@@ -6,10 +6,12 @@ import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.gatewayamqp.message.ArrivedMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MessageBounds;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
@@ -45,6 +47,8 @@ final class IncomingLink implements LinkRole {
         boolean toTemporary;
 
         private final int id;
+        private Set<IgnoredSetting> ignored = Set.of();
+        private String queue = "";
         private boolean settled;
         private @Nullable AmqpFault fault;
 
@@ -56,9 +60,30 @@ final class IncomingLink implements LinkRole {
             return link;
         }
 
+        /** Notes the message's settings without effect, and its queue or exchange. Its acceptance reports them. */
+        void note(ArrivedMessage message, String group, String name) {
+            ignored = message.settings().ignored();
+            queue = ignored.isEmpty() || name.isEmpty() ? "" : group + "/" + name;
+        }
+
+        /** A transaction has taken the message. */
+        void enlisted(DeliveryState state) {
+            reportIgnored();
+            settle(state);
+        }
+
+        private void reportIgnored() {
+            if (!ignored.isEmpty()) {
+                ignored.forEach(setting -> link.connection.core.reportIgnored(setting, queue));
+            }
+        }
+
         @Override
         public void answered(@Nullable Refusal refusal) {
             link.connection.pauseIfFull();
+            if (refusal == null) {
+                reportIgnored();
+            }
             if (refusal == null || toTemporary && refusal.code == ErrorCode.NOT_FOUND) {
                 settle(Accepted.getInstance());
             } else if (refusal.code == ErrorCode.NO_ROUTE) {

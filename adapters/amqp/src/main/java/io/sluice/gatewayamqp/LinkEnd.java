@@ -5,6 +5,7 @@ import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp.message.LeavingMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Source;
@@ -32,6 +33,9 @@ final class LinkEnd {
     /** Null before the link is attached, and after it has ended. */
     @Nullable
     LinkRole role;
+
+    /** Its queue or exchange as {@code group/name}, or empty. */
+    private String queue = "";
 
     private final boolean sends;
     private @Nullable QueueAddress temporary;
@@ -72,11 +76,22 @@ final class LinkEnd {
                     if (opened.failed()) {
                         fail(AmqpFault.of(opened.cause()));
                     } else {
+                        settings().attached(asked);
                         role = opened.result();
                         role.pump();
                     }
                     return Future.succeededFuture();
                 });
+    }
+
+    /** Sets the queue or exchange that reports of its settings name. */
+    void setQueue(String queue) {
+        this.queue = queue;
+        heap.add(TextHeap.bytes(queue));
+    }
+
+    LinkSettings settings() {
+        return new LinkSettings(container, queue);
     }
 
     private Future<Void> checkHeap() {
@@ -95,6 +110,9 @@ final class LinkEnd {
     }
 
     void flow(Flow flow) {
+        if (role != null && flow.getProperties() != null) {
+            settings().properties(flow.getProperties());
+        }
         if (role != null && sends && flow.hasLinkCredit()) {
             int underWay = deliveryCount - (int) flow.getDeliveryCount();
             credit = (int) Math.max(0, Math.min(Integer.MAX_VALUE, flow.getLinkCredit() - underWay));

@@ -6,19 +6,16 @@ import io.sluice.gatewayamqp.message.ArrivedMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
-import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.frame.SendReply;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes the messages of one link: to its target, or each to its own address if the link has none. */
 final class MessageRelay {
     private static final String REPLY_PREFIX = "reply:";
-    private static final byte[] DUPLICATE_ID = QueueMaker.DUPLICATE_ID.getBytes(StandardCharsets.UTF_8);
 
     private final Container container;
     private @Nullable FoundQueue target;
@@ -58,6 +55,14 @@ final class MessageRelay {
         target = found;
     }
 
+    /** Returns the queue or exchange to which the link is bound, as {@code group/name}, or an empty string. */
+    String boundName() {
+        if (target != null) {
+            return target.queue().toString();
+        }
+        return exchange == null ? "" : container.destinations.group + "/" + exchange.name();
+    }
+
     private static boolean isReply(String address) {
         return address.startsWith(REPLY_PREFIX) && address.length() <= SendReply.MAX_ADDRESS_CHARS;
     }
@@ -72,9 +77,14 @@ final class MessageRelay {
         if (through != null) {
             route(arrival, through, message);
         } else if (to != null && isReply(to)) {
-            reply(arrival, to, message.stored(container.idHash));
+            reply(arrival, to, message);
         } else {
-            after(find(addressOf(message)), arrival, found -> publish(arrival, found, message));
+            after(find(addressOf(message)), arrival, found -> {
+                if (to != null && (to.indexOf('?') > 0 || AddressSyntax.ignored(to) != null)) {
+                    new LinkSettings(container, found.queue().toString()).address(to);
+                }
+                publish(arrival, found, message);
+            });
         }
     }
 
@@ -100,14 +110,15 @@ final class MessageRelay {
         if (!to.subscription().isEmpty()) {
             message.restrictTo(to.subscription());
         }
-        ByteBuffer stored = message.stored(container.idHash);
-        if (MessageFormat.headerPosition(stored, stored.position(), DUPLICATE_ID) < 0) {
-            store(arrival, to, stored);
-        } else {
+        ByteBuffer stored = QueueSend.storedForm(container, to, message, arrival.transactionId != null);
+        arrival.note(message, to.queue().group(), to.queue().queue());
+        if (message.hasHeader(QueueMaker.DUPLICATE_ID)) {
             after(
                     container.destinations.maker.dropDuplicates(to.queue()),
                     arrival,
                     ready -> store(arrival, to, stored));
+        } else {
+            store(arrival, to, stored);
         }
     }
 
@@ -118,7 +129,7 @@ final class MessageRelay {
                     to.queue().group(),
                     BufferedPublish.of(arrival, BufferedPublish.to(to.queue().queue()), 0, stored));
         } else {
-            arrival.settle(container.transactions.find(arrival.transactionId).publish(to, stored));
+            arrival.enlisted(container.transactions.find(arrival.transactionId).publish(to, stored));
         }
     }
 
@@ -127,12 +138,18 @@ final class MessageRelay {
             throw new AmqpFault(AmqpFault.NOT_IMPLEMENTED, "a transaction cannot send to an exchange: name the queues");
         }
         message.routeBy(through.key());
+        arrival.note(message, container.destinations.group, through.name());
         container.connection.publish(
                 container.destinations.group,
                 BufferedPublish.of(arrival, through.section(), 0, message.stored(container.idHash)));
     }
 
-    private void reply(IncomingLink.Arrival arrival, String address, ByteBuffer stored) {
+    private void reply(IncomingLink.Arrival arrival, String address, ArrivedMessage message) {
+        ByteBuffer stored = message.stored(container.idHash);
+        if (message.delayMs() > 0) {
+            message.settings().property("delay of a direct reply");
+        }
+        arrival.note(message, "", "");
         if (arrival.transactionId == null) {
             container
                     .connection
@@ -141,7 +158,7 @@ final class MessageRelay {
                     .reply(address, stored)
                     .onComplete(sent -> arrival.answered((Refusal) sent.cause()));
         } else {
-            arrival.settle(container.transactions.find(arrival.transactionId).reply(arrival.link(), address, stored));
+            arrival.enlisted(container.transactions.find(arrival.transactionId).reply(arrival.link(), address, stored));
         }
     }
 }

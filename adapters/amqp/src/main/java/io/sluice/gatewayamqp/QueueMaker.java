@@ -102,9 +102,7 @@ final class QueueMaker {
     /** Looking for repeats slows a queue down, so it begins with the first message that has a {@link #DUPLICATE_ID}. */
     Future<Void> dropDuplicates(QueueAddress queue) {
         QueueView view = defined(queue);
-        if (view == null
-                || !view.options().get(QueueOption.OUTCOME_RULE).equals("jms")
-                || !view.options().get(QueueOption.DEDUPE_HEADER).isEmpty()) {
+        if (view == null || !startsDeduplication(view.options())) {
             return Future.succeededFuture();
         }
         return mayManage(queue)
@@ -112,6 +110,12 @@ final class QueueMaker {
                 : Future.failedFuture(AmqpFault.of(
                         ErrorCode.FORBIDDEN,
                         queue + " does not look for repeats: set its dedupeHeader to " + DUPLICATE_ID));
+    }
+
+    /** Whether a {@link #DUPLICATE_ID} turns on deduplication in a queue with these options. */
+    static boolean startsDeduplication(QueueOptions options) {
+        return options.get(QueueOption.OUTCOME_RULE).equals("jms")
+                && options.get(QueueOption.DEDUPE_HEADER).isEmpty();
     }
 
     private Future<Void> set(QueueAddress queue, QueueOption<String> option, String value) {

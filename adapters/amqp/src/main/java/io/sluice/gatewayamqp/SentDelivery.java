@@ -46,6 +46,7 @@ final class SentDelivery {
         if (enlisted) {
             return;
         }
+        LinkSettings.outcome(consumer, state);
         if (state instanceof TransactionalState pending && pending.getOutcome() instanceof DeliveryState wanted) {
             consumer.link.container.transactions.find(pending.getTxnId()).enlist(this);
             outcome = plain(wanted);

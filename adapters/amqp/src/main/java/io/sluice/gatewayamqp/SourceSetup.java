@@ -69,7 +69,7 @@ final class SourceSetup {
                         Rejected.DESCRIPTOR_SYMBOL,
                         Released.DESCRIPTOR_SYMBOL,
                         Modified.DESCRIPTOR_SYMBOL);
-        return (asked.getSource() == null ? reattach() : find().compose(this::serve)).onSuccess(role -> {
+        return (asked.getSource() == null ? reattach() : find().compose(this::serveAndReport)).onSuccess(role -> {
             response.setSource(granted);
             if (role instanceof BrowserLink) {
                 response.setSenderSettleMode(SenderSettleMode.SETTLED);
@@ -111,6 +111,12 @@ final class SourceSetup {
         return destinations.find(
                 destinations.parse(wanted.getAddress(), Capabilities.form(wanted.getCapabilities())),
                 subscribes ? Destinations.Use.SUBSCRIBE : Destinations.Use.RECEIVE);
+    }
+
+    private Future<LinkRole> serveAndReport(FoundQueue found) {
+        boolean wantsNoLocal = noLocal;
+        link.setQueue(found.queue().toString());
+        return serve(found).onSuccess(role -> link.settings().subscribed(wanted, found, wantsNoLocal));
     }
 
     private Future<LinkRole> serve(FoundQueue address) {
@@ -193,6 +199,7 @@ final class SourceSetup {
                     FoundSubscription place = found.orElseThrow(() ->
                             new AmqpFault(AmqpFault.NOT_FOUND, "there is no durable subscription " + givenName()));
                     granted.setAddress(place.topic().toString());
+                    link.setQueue(place.topic().toString());
                     return consume(place.topic(), durable(), Keeping.UNTIL_CLOSED);
                 });
     }
@@ -201,8 +208,9 @@ final class SourceSetup {
         if (keeping == Keeping.UNTIL_CLOSED) {
             granted.setDurable(TerminusDurability.CONFIGURATION).setExpiryPolicy(TerminusExpiryPolicy.NEVER);
         }
-        ConsumerLink.Terms terms =
-                new ConsumerLink.Terms(spec, keeping, noLocal, asked.getSenderSettleMode() == SenderSettleMode.SETTLED);
+        SubscriptionSpec ranked = spec.withPriority(ConsumerPriority.of(asked, wanted.getAddress()));
+        ConsumerLink.Terms terms = new ConsumerLink.Terms(
+                ranked, keeping, noLocal, asked.getSenderSettleMode() == SenderSettleMode.SETTLED);
         ConsumerLink consumer = new ConsumerLink(link, queue, terms, defaultOutcome());
         return consumer.subscribe().map(consumer);
     }

@@ -33,6 +33,7 @@ final class TargetSetup {
                 })
                 : relay.bind(wanted.getAddress(), Capabilities.form(wanted.getCapabilities()));
         return bound.map(done -> {
+            link.setQueue(relay.boundName());
             response.setTarget(granted).setMaxMessageSize(link.connection.core.maxMessageBytes());
             return new IncomingLink(link, relay::relay);
         });

@@ -10,13 +10,21 @@ import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gatewayamqp.wire.TypeCodec;
+import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.frame.Replied;
 import java.util.List;
+import java.util.Map;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.messaging.ApplicationProperties;
 import org.apache.qpid.protonj2.types.messaging.Data;
+import org.apache.qpid.protonj2.types.messaging.DeliveryAnnotations;
+import org.apache.qpid.protonj2.types.messaging.Header;
+import org.apache.qpid.protonj2.types.messaging.MessageAnnotations;
+import org.apache.qpid.protonj2.types.messaging.Modified;
+import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.Target;
@@ -42,19 +50,24 @@ import org.apache.qpid.protonj2.types.transport.Role;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class AmqpConnectionTest {
     private static final int SENDER = 0;
     private static final int RECEIVER = 1;
     private static final int COORDINATOR = 2;
+    private static final int SECOND_RECEIVER = 3;
     private static final int BODY_BYTES = 10_000;
     private static final int WINDOW = 1_000;
+    private static final String DELAY = "AMQ_SCHEDULED_DELAY";
 
     private final AdapterRig rig = new AdapterRig();
     private final AdapterRig.Socket socket =
             rig.connect(new AmqpProtocol(List.of(), rig.tenants, rig.admin, () -> AdapterRig.NOW_MS));
     private final TypeCodec amqp = TypeCodec.amqp();
     private final TypeCodec sasl = TypeCodec.sasl();
+    private final Open opening = new Open().setContainerId("worker");
     private int sentCount;
 
     @Test
@@ -73,6 +86,19 @@ final class AmqpConnectionTest {
         relieve.run();
         assertThat(socket.in.readableBytes()).isGreaterThan(3_000_000);
         assertThat(socket.unsentBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"priority,''", "rabbitmq:priority,''", "none,?consumer-priority=5", "none,?consumer.priority=5"})
+    void theReceiverWithTheHigherPriorityGetsTheMessage(String property, String parameters) {
+        attachSender(AdapterRig.JOBS);
+        receive(WINDOW, 1);
+        Source source = new Source().setAddress(AdapterRig.JOBS + parameters);
+        Attach preferred = new Attach().setSource(source).setTarget(new Target());
+        attach(SECOND_RECEIVER, preferred.setProperties(Map.of(Symbol.valueOf(property), 5)));
+        flow(SECOND_RECEIVER, WINDOW, 1);
+        rig.publish(AdapterRig.JOBS, Reservations.compressed(1_000, 'x'));
+        assertThat(next(Transfer.class).getHandle()).isEqualTo(SECOND_RECEIVER);
     }
 
     @Test
@@ -215,6 +241,161 @@ final class AmqpConnectionTest {
         assertThat(rig.loop.connectionCount()).isZero();
     }
 
+    @Test
+    void delaysAMessageInATransactionFromItsCommit() {
+        attachSender(AdapterRig.JOBS);
+        Binary id = declareAndPublish();
+        transfer(SENDER, id, new ApplicationProperties(Map.of(DELAY, 1_000, "AMQ_SCHEDULED_PERIOD", 5, "own", 1)));
+        outcome();
+        commit(id);
+        assertThat(outcome()).isInstanceOf(Accepted.class);
+        assertThat(rig.jobs().delayed()).isOne();
+        rig.passEverywhere(1_100);
+        assertThat(rig.jobs().ready()).isEqualTo(2);
+        assertThat(rig.ignoredSettings()).containsExactly("AMQ_SCHEDULED_PERIOD on amqp/jobs");
+    }
+
+    @Test
+    void schedulesADelayedMessageForAStreamUnlessItIsInATransaction() {
+        rig.admin.makeQueue("amqp/log", Map.of("form", "stream"));
+        attachSender("log");
+        transfer(SENDER, null, new ApplicationProperties(Map.of(DELAY, 1_000)));
+        assertThat(outcome()).isInstanceOf(Accepted.class);
+        rig.passEverywhere(900);
+        assertThat(rig.stats("amqp/log").accepted()).isZero();
+        assertThat(rig.deferred("amqp/log").scheduled()).isOne();
+        rig.passEverywhere(200);
+        assertThat(rig.deferred("amqp/log").scheduled()).isZero();
+        assertThat(rig.ignoredSettings()).isEmpty();
+
+        Binary id = declareAndPublish();
+        transfer(SENDER, id, new ApplicationProperties(Map.of(DELAY, 1_000)));
+        outcome();
+        commit(id);
+        assertThat(outcome()).isInstanceOf(Accepted.class);
+        assertThat(rig.ignoredSettings()).containsExactly("delayMs in a stream or state queue on amqp/log");
+    }
+
+    @Test
+    void reportsTheFieldsOfAcceptedMessagesThatTheirQueueIgnores() {
+        attachSender(AdapterRig.JOBS);
+        transfer(SENDER, null, new Header().setPriority((byte) 9).setTimeToLive(60_000));
+        transfer(SENDER, null, new Properties().setGroupId("g").setGroupSequence(0xFFFFFFFFL));
+        transfer(SENDER, null, new ApplicationProperties(Map.of("_AMQ_DUPL_ID", "1")));
+        transfer(SENDER, null, new ApplicationProperties(Map.of("_AMQ_LVQ_NAME", "rejected, since the queue is full")));
+        assertThat(rig.ignoredSettings())
+                .containsExactly(
+                        "_AMQ_DUPL_ID without dedupeHeader on amqp/jobs",
+                        "group-id without orderByKey on amqp/jobs",
+                        "group-sequence=-1 on amqp/jobs",
+                        "priority in a queue without priorities on amqp/jobs");
+    }
+
+    @Test
+    void reportsMisplacedAndMisspelledDelaysWithTheContainerId() {
+        opening.setContainerId("shop");
+        attachSender(AdapterRig.JOBS);
+        transfer(SENDER, null, new DeliveryAnnotations(Map.of(Symbol.valueOf("x-opt-delivery-delay"), 9)));
+        transfer(SENDER, null, new MessageAnnotations(Map.of(Symbol.valueOf("x-opt-delivery-dealy"), 9)));
+        transfer(
+                SENDER,
+                null,
+                new ApplicationProperties(Map.of("amq_scheduled_delay", 9, "X-Delay", 9, "x-opt-jms-msg-type", 5)));
+        assertThat(rig.ignoredSettings())
+                .containsExactly(
+                        "X-Delay on amqp/jobs",
+                        "amq_scheduled_delay on amqp/jobs",
+                        "setting in delivery-annotations on amqp/jobs",
+                        "x-opt-delivery-dealy on amqp/jobs");
+        assertThat(rig.meters.events().ignoredSettings().of("acme"))
+                .allMatch(report -> report.client().name().equals("shop"));
+    }
+
+    @Test
+    void anAddressWithParametersLeadsToThePlainQueue() {
+        attachSender("jobs?consumer.exclusive=true&consumer.priority=1&colour=red");
+        publish(null);
+        assertThat(rig.jobs().ready()).isOne();
+        assertThat(rig.ignoredSettings()).containsExactly("colour on amqp/jobs", "consumer.exclusive on amqp/jobs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jobs?consumer.priority=1, true", "jobs?id=7, false"})
+    void parametersStayInTheNameOfAnExistingQueueOrIfAllAreUnknown(String address, boolean exists) {
+        String queue = "amqp/" + MappedNames.queue(address);
+        rig.admin.makeQueue("amqp/DLQ", Map.of());
+        if (exists) {
+            rig.admin.makeQueue(queue, Map.of());
+        }
+        attachSender(address);
+        publish(null);
+        assertThat(outcome()).isInstanceOf(Accepted.class);
+        assertThat(rig.stats(queue).accepted()).isOne();
+        assertThat(rig.ignoredSettings()).containsExactly("parameters in a name on " + queue);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "news.> | wildcard of ActiveMQ",
+                "f1,f2 | list with commas",
+                "Consumer.A.VirtualTopic.O | queue of a virtual topic",
+                "c; {create: always, delete: never} | options after a semicolon"
+            })
+    void reportsAnAddressInTheSyntaxOfAnotherBroker(String address, String syntax) {
+        String queue = "amqp/" + MappedNames.queue(address);
+        rig.admin.makeQueue(queue, Map.of());
+        attachSender(AdapterRig.JOBS);
+        attach(
+                RECEIVER,
+                new Attach().setSource(new Source().setAddress(address)).setTarget(new Target()));
+        assertThat(rig.ignoredSettings()).containsExactly(syntax + " on " + queue);
+    }
+
+    @Test
+    void addressesThatWorkAsInOtherBrokersAreNotReported() {
+        assertThat(List.of("a->b", "/queues/a,b", "VirtualTopic.O", "VirtualTopic.O::Consumer.A.VirtualTopic.O"))
+                .allMatch(address -> AddressSyntax.ignored(address) == null);
+    }
+
+    @Test
+    void reportsTheSettingsOfAReceiverAndOfItsOutcomes() {
+        fill();
+        Source source = new Source().setAddress(AdapterRig.JOBS).setCapabilities(Capabilities.of("queue", "fast"));
+        attach(
+                RECEIVER,
+                new Attach()
+                        .setSource(source)
+                        .setTarget(new Target())
+                        .setMaxMessageSize(100)
+                        .setProperties(Map.of(Symbol.valueOf("priority"), 0, Symbol.valueOf("paired"), true)));
+        flow(WINDOW, 1);
+        accept(next(Transfer.class), new Modified(true, false, Map.of(Symbol.valueOf("x-opt-delivery-delay"), 5)));
+        assertThat(rig.ignoredSettings())
+                .containsExactly(
+                        "fast on amqp/jobs",
+                        "max-message-size on amqp/jobs",
+                        "message-annotations of modified on amqp/jobs",
+                        "paired on amqp/jobs");
+    }
+
+    @Test
+    void reportsTheSettingsOfAnOpenAndOfASubscription() {
+        rig.admin.makeQueue("amqp/news", Map.of("form", "topic"));
+        opening.setHostname("vhost:shop").setDesiredCapabilities(Capabilities.of("DELAYED_DELIVERY", "LINK_PAIR_V1_0"));
+        attachSender("news");
+        Source source =
+                new Source().setAddress("news?consumer-priority=high").setDistributionMode(Symbol.valueOf("move"));
+        attach(RECEIVER, new Attach().setSource(source).setTarget(new Target()));
+        assertThat(rig.ignoredSettings())
+                .containsExactly(
+                        "LINK_PAIR_V1_0 on ",
+                        "distribution-mode=move on amqp/news",
+                        "hostname with another vhost on ",
+                        "priority that is no number on amqp/news");
+    }
+
     private static void assertOverLimit(ErrorCondition error, String text) {
         assertThat(error.getCondition()).hasToString("amqp:resource-limit-exceeded");
         assertThat(error.getDescription()).contains(text);
@@ -239,7 +420,7 @@ final class AmqpConnectionTest {
     private void open() {
         assertThat(logIn(AdapterRig.KEY)).isEqualTo(SaslCode.OK);
         greet("AMQP\0\1\0\0");
-        send(new Open().setContainerId("worker"));
+        send(opening);
         next(Open.class);
     }
 
@@ -253,7 +434,7 @@ final class AmqpConnectionTest {
     private void attach(int handle, Attach ends) {
         send(ends.setName("link" + handle)
                 .setHandle(handle)
-                .setRole(handle == RECEIVER ? Role.RECEIVER : Role.SENDER)
+                .setRole(handle == RECEIVER || handle == SECOND_RECEIVER ? Role.RECEIVER : Role.SENDER)
                 .setInitialDeliveryCount(0));
         next(Attach.class);
     }
@@ -275,12 +456,16 @@ final class AmqpConnectionTest {
 
     /** Both count from the first delivery. */
     private void flow(int window, int credit) {
+        flow(RECEIVER, window, credit);
+    }
+
+    private void flow(int handle, int window, int credit) {
         send(new Flow()
                 .setNextIncomingId(0)
                 .setIncomingWindow(window)
                 .setNextOutgoingId(sentCount)
                 .setOutgoingWindow(WINDOW)
-                .setHandle(RECEIVER)
+                .setHandle(handle)
                 .setDeliveryCount(0)
                 .setLinkCredit(credit));
     }

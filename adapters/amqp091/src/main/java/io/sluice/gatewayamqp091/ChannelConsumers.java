@@ -7,7 +7,10 @@ import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.MethodId;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
 import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.protocol.ConsumerRank;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.RabbitArguments;
 import io.sluice.protocol.SubscriptionSpec;
 import io.vertx.core.Future;
 import java.util.HashMap;
@@ -21,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The consumers of one channel, and the prefetch that they share. */
 final class ChannelConsumers {
-    /** A larger prefetch grows from here as it is used, so that the shard gives out little beyond a quota. */
-    static final int FIRST_PREFETCH_COUNT = 100;
-
     private static final int NO_ACK_PREFETCH_COUNT = 10_000;
     private static final int SECOND_PREFETCH_BYTES = 1 << 20;
     private static final int MIN_PREFETCH_BYTES = 64 * 1024;
@@ -93,16 +93,19 @@ final class ChannelConsumers {
         if (byTag.containsKey(tag) || tag.equals(replyTag)) {
             throw ReplyCode.NOT_ALLOWED.because("attempt to reuse consumer tag '" + tag + "'");
         }
-        if (!(arguments.getOrDefault("x-priority", 0L) instanceof Long)) {
+        if (!(arguments.getOrDefault("x-priority", 0L) instanceof Long priority)) {
             throw ReplyCode.PRECONDITION_FAILED.because("invalid arg 'x-priority': use a whole number");
         }
         MethodResponse response =
                 new MethodResponse(MethodId.BASIC_CONSUME_OK, out -> out.shortText(tag)).unless(flags.at(3));
         if (queue.equals(ReplyNames.PSEUDO_QUEUE)) {
-            return consumeReplies(tag, noAck).map(response);
+            return consumeReplies(tag, noAck)
+                    .onSuccess(name -> session.settings.consumed(queue, flags.at(0), arguments, /* mayTime= */ true))
+                    .map(response);
         }
-        ConsumeRequest request = new ConsumeRequest(
-                tag, queue, noAck, prefetchCount, SubscriptionSpec.NONE.withExclusive(flags.at(2)), new long[1]);
+        SubscriptionSpec spec =
+                SubscriptionSpec.NONE.withExclusive(flags.at(2)).withPriority(ConsumerRank.nearestPriority(priority));
+        ConsumeRequest request = new ConsumeRequest(tag, queue, noAck, prefetchCount, spec, new long[1]);
         if (session.host.isStream(queue)) {
             request = request.from(ConsumeRequest.start(
                     arguments.get(ConsumeRequest.STREAM_OFFSET),
@@ -110,6 +113,10 @@ final class ChannelConsumers {
         }
         return subscribe(request).map(consumer -> {
             byTag.put(tag, consumer);
+            boolean mayTime = FormatFeature.GATEWAY_ACK_TIMEOUTS.isIn(
+                    session.host.directory().version());
+            consumer.setTimeout(mayTime && !noAck ? RabbitArguments.consumerTimeoutMs(arguments) : 0);
+            session.settings.consumed(queue, flags.at(0), arguments, mayTime);
             return response;
         });
     }
@@ -117,7 +124,7 @@ final class ChannelConsumers {
     private Future<RabbitConsumer> subscribe(ConsumeRequest request) {
         String queue = request.queue();
         // Under a global prefetch, it gets nothing before the shard knows of that.
-        int count = sharesPrefetch(request) ? 0 : Math.min(session.connection.core.firstPrefetch(), limit(request));
+        int count = sharesPrefetch(request) ? 0 : session.connection.core.firstPrefetch(limit(request));
         // The bytes of a connection are bounded, and the number of later consumers is not known.
         int others = session.gateway.consumerCount();
         int bytes = others == 0 ? 0 : Math.max(MIN_PREFETCH_BYTES, SECOND_PREFETCH_BYTES / others);
@@ -202,6 +209,7 @@ final class ChannelConsumers {
         session.gateway.atEndOfTurn(() -> subscribe(consumer.continuation()).onComplete(again -> {
             if (again.succeeded()) {
                 byTag.put(tag, again.result());
+                again.result().setTimeout(consumer.timeoutMs());
             } else if (Refusal.is(again.cause(), ErrorCode.UNAVAILABLE)) {
                 channel.fail(again.cause(), MethodId.NONE);
             } else {

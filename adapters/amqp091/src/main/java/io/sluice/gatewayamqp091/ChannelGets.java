@@ -22,10 +22,16 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code basic.get} by pull receives, and extends their leases until the messages are settled. */
+/**
+ * Serves {@code basic.get} by pull receives, and extends their leases until the messages are settled. The shard ends an
+ * extended lease at its queue's ack timeout.
+ */
 final class ChannelGets {
     private static final int LEASE_MS = 30_000;
     private static final int EXTEND_EVERY_MS = 10_000;
+
+    /** The first extension comes early, because it shortens the lease if the queue's ack timeout is shorter. */
+    private static final int FIRST_EXTENSION_MS = 1_000;
 
     /** How long a compressed message waits for memory. Well below its lease. */
     private static final int ROOM_WAIT_MS = 5_000;
@@ -33,6 +39,9 @@ final class ChannelGets {
     private final RabbitChannel channel;
     private final RabbitSession session;
     private final Map<Long, Got> receiptsByTag = new LinkedHashMap<>();
+    /** The tags of the gets that wait for their first extension, including settled ones. */
+    private final List<Long> newTags = new ArrayList<>();
+
     private @Nullable Future<?> closed;
     private Future<?> lastAutoAck = Future.succeededFuture();
     private boolean extending;
@@ -120,8 +129,22 @@ final class ChannelGets {
             lastAutoAck = send(SettleReceipts.Action.ACK, 0, List.of(item.receipt()));
         } else {
             receiptsByTag.put(tag, new Got(item.receipt(), session.host.outcomeOfReturn(queue)));
+            if (newTags.isEmpty()) {
+                session.gateway.after(FIRST_EXTENSION_MS, this::extendNew);
+            }
+            newTags.add(tag);
             extendLater();
         }
+    }
+
+    private void extendNew() {
+        List<byte[]> receipts = newTags.stream()
+                .map(receiptsByTag::get)
+                .filter(Objects::nonNull)
+                .map(got -> got.receipt)
+                .toList();
+        newTags.clear();
+        send(SettleReceipts.Action.EXTEND, LEASE_MS, receipts);
     }
 
     private void extendLater() {

@@ -22,7 +22,7 @@ final class ChannelMethods {
     ChannelMethods(RabbitChannel channel) {
         this.channel = channel;
         this.queues = channel.session.queues;
-        this.exchanges = new ExchangeMethods(channel.session.host, channel.session.requests, queues);
+        this.exchanges = new ExchangeMethods(channel.session);
     }
 
     static boolean settles(MethodId method) {
@@ -95,12 +95,17 @@ final class ChannelMethods {
         lastQueue = queue;
         Future<DeclareResult> declared = passive || name.startsWith(ReplyNames.PSEUDO_QUEUE)
                 ? queues.find(queue)
-                : queues.declare(QueueDeclaration.of(queue, name.isEmpty(), flags, arguments)
-                        .inVersion(channel.session.host.directory().version()));
+                : declare(QueueDeclaration.of(queue, name.isEmpty(), flags, arguments), arguments);
         return declared.map(now -> new MethodResponse(
                         MethodId.QUEUE_DECLARE_OK,
                         out -> out.shortText(queue).u32(now.messages()).u32(now.consumers()))
                 .unless(flags.at(4)));
+    }
+
+    private Future<DeclareResult> declare(QueueDeclaration sent, Map<String, @Nullable Object> arguments) {
+        QueueDeclaration wanted =
+                sent.inVersion(channel.session.host.directory().version());
+        return queues.declare(wanted).onSuccess(now -> channel.session.settings.queueDeclared(wanted, arguments, now));
     }
 
     private Future<MethodResponse> bindQueue(boolean bind, String name, FieldReader in) {

@@ -40,17 +40,24 @@ final class ChannelPublishes {
         /** Null for a reply, which is never returned. */
         private final @Nullable ByteBuffer stored;
 
+        /** Reports the message's properties that have no effect. */
+        private final @Nullable Runnable report;
+
         private boolean resolved;
         private @Nullable Refusal refusal;
 
-        Pending(@Nullable ByteBuffer stored) {
+        Pending(@Nullable ByteBuffer stored, @Nullable Runnable report) {
             this.stored = stored;
+            this.report = report;
         }
 
         @Override
         public void answered(@Nullable Refusal why) {
             resolved = true;
             refusal = why;
+            if (why == null && report != null) {
+                report.run();
+            }
             if (!scheduled) {
                 scheduled = true;
                 session.gateway.atEndOfTurn(ChannelPublishes.this::tellOutcomes);
@@ -94,11 +101,18 @@ final class ChannelPublishes {
         }
         Publish.Section target = Publish.Section.routed(RabbitEncoder.routing(sent, mandatory));
         ByteBuffer stored = encode(checked(sent));
+        if (reply && mandatory) {
+            session.settings.mandatoryReplySent();
+        }
+        Runnable report = session.properties.check(sent);
         if (transaction != null) {
             transaction.publish(target, stored, reply);
+            if (report != null) {
+                report.run();
+            }
             return;
         }
-        Pending outcome = new Pending(reply ? null : stored);
+        Pending outcome = new Pending(reply ? null : stored, report);
         pending.addLast(outcome);
         channel.pending(1);
         if (reply) {

@@ -24,11 +24,15 @@ final class ExchangeMethods {
     private final VirtualHost host;
     private final GatewayRequests requests;
     private final QueueMethods queues;
+    private final SettingReports settings;
+    private final PropertyReports properties;
 
-    ExchangeMethods(VirtualHost host, GatewayRequests requests, QueueMethods queues) {
-        this.host = host;
-        this.requests = requests;
-        this.queues = queues;
+    ExchangeMethods(RabbitSession session) {
+        this.host = session.host;
+        this.requests = session.requests;
+        this.queues = session.queues;
+        this.settings = session.settings;
+        this.properties = session.properties;
     }
 
     Future<MethodResponse> declare(FieldReader in) {
@@ -36,10 +40,15 @@ final class ExchangeMethods {
         String type = in.shortText();
         FieldReader.Bits flags = in.bits();
         boolean passive = flags.at(0);
-        RoutingChange change = passive
-                ? new RoutingChange.FindExchange(name)
-                : new RoutingChange.DeclareExchange(exchange(name, type(type), flags, in.table()));
-        return apply(change, MethodId.EXCHANGE_DECLARE_OK, flags.at(4));
+        if (passive) {
+            return apply(new RoutingChange.FindExchange(name), MethodId.EXCHANGE_DECLARE_OK, flags.at(4));
+        }
+        ExchangeType known = type(type);
+        Map<String, @Nullable Object> table = in.table();
+        ExchangeSpec exchange = exchange(name, known, flags, table);
+        return apply(new RoutingChange.DeclareExchange(exchange), MethodId.EXCHANGE_DECLARE_OK, flags.at(4))
+                .onSuccess(declared -> settings.exchangeDeclared(exchange, table.keySet()))
+                .onSuccess(declared -> properties.declared(exchange));
     }
 
     private static ExchangeType type(String label) {
@@ -85,7 +94,7 @@ final class ExchangeMethods {
         String key = in.shortText();
         boolean noWait = in.bits().at(0);
         BindingSpec binding = new BindingSpec(source, destination, /* toExchange= */ true, key, arguments(in.table()));
-        return apply(change(bind, binding), bind ? MethodId.EXCHANGE_BIND_OK : MethodId.EXCHANGE_UNBIND_OK, noWait);
+        return change(bind, binding, bind ? MethodId.EXCHANGE_BIND_OK : MethodId.EXCHANGE_UNBIND_OK, noWait);
     }
 
     /** @param implied whether the client left the queue's name out; then an empty key means that name too */
@@ -97,11 +106,15 @@ final class ExchangeMethods {
                 source, queue, /* toExchange= */ false, implied && key.isEmpty() ? queue : key, arguments(in.table()));
         return queues.checkOwner(queue)
                 .compose(allowed ->
-                        apply(change(bind, binding), bind ? MethodId.QUEUE_BIND_OK : MethodId.QUEUE_UNBIND_OK, noWait));
+                        change(bind, binding, bind ? MethodId.QUEUE_BIND_OK : MethodId.QUEUE_UNBIND_OK, noWait));
     }
 
-    private static RoutingChange change(boolean bind, BindingSpec binding) {
-        return bind ? new RoutingChange.Bind(binding) : new RoutingChange.Unbind(binding);
+    private Future<MethodResponse> change(boolean bind, BindingSpec binding, MethodId response, boolean noWait) {
+        return bind
+                ? apply(new RoutingChange.Bind(binding), response, noWait)
+                        .onSuccess(bound -> settings.bound(binding))
+                        .onSuccess(bound -> properties.bound(binding))
+                : apply(new RoutingChange.Unbind(binding), response, noWait);
     }
 
     private static Map<String, String> arguments(Map<String, @Nullable Object> table) {

@@ -61,10 +61,11 @@ record QueueDeclaration(String name, boolean serverNamed, LocalQueueSpec spec) {
             throw ReplyCode.PRECONDITION_FAILED.because("a length of 0 and reject-publish-dlx need format version "
                     + options.since() + ": " + FormatVersion.REMEDY + " (queue '" + name + "')");
         }
+        String note = RabbitArguments.noteInVersion(spec.note(), version);
         return new QueueDeclaration(
                 name,
                 serverNamed,
-                new LocalQueueSpec(spec.exclusive(), spec.autoDelete(), spec.idleMs(), options, spec.note()));
+                new LocalQueueSpec(spec.exclusive(), spec.autoDelete(), spec.idleMs(), options, note));
     }
 
     boolean isLocal() {
@@ -88,6 +89,8 @@ record QueueDeclaration(String name, boolean serverNamed, LocalQueueSpec spec) {
         }
         Set<String> names = new LinkedHashSet<>(wanted.keySet());
         names.addAll(current.keySet());
+        // Earlier releases neither recorded nor compared this argument.
+        names.remove(RabbitArguments.CONSUMER_TIMEOUT);
         if (!wanted.containsKey(RabbitArguments.QUEUE_TYPE)) {
             names.remove(RabbitArguments.QUEUE_TYPE);
         }
@@ -100,7 +103,8 @@ record QueueDeclaration(String name, boolean serverNamed, LocalQueueSpec spec) {
         }
     }
 
-    private static Map<String, String> entries(String note) {
+    /** Returns the flags and arguments of a note, with their values in quotes. */
+    static Map<String, String> entries(String note) {
         Map<String, String> entries = new TreeMap<>();
         note.lines()
                 .map(line -> line.split("=", 2))

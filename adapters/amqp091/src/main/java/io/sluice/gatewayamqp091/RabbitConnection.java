@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
 /** One client from its protocol header to the end of its socket. It serves channel 0, and the session the others. */
 final class RabbitConnection extends SocketAdapterClient {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitConnection.class);
-    private static final LinkTraits TRAITS = LinkTraits.of(RabbitProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
-            .withHeap(2_500, 700, 0)
-            .withUsualPrefetch(ChannelConsumers.FIRST_PREFETCH_COUNT);
+    private static final LinkTraits TRAITS = LinkTraits.of(
+                    RabbitProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY, Trait.NACKS_WITHOUT_DELAY, Trait.RENEWS_LEASES)
+            .withHeap(2_500, 700, 0);
 
     final RabbitProtocol node;
     final LoopServices services;

@@ -35,6 +35,8 @@ final class RabbitConsumer {
     private int prefetchCount;
     private long unackedCount;
     private long firstWrittenTag;
+    /** The consumer's {@code x-consumer-timeout}, or 0. */
+    private long timeoutMs;
     /** By partition. */
     private long[] nextOffsets;
     /** Whether a settlement of the client is not applied yet. */
@@ -67,6 +69,16 @@ final class RabbitConsumer {
         return request;
     }
 
+    long timeoutMs() {
+        return timeoutMs;
+    }
+
+    /** @param ms replaces the queue's ack timeout, unless it is 0 */
+    void setTimeout(long ms) {
+        timeoutMs = ms;
+        source.setAckTimeout(ms);
+    }
+
     /** In a stream, it continues after the last delivery, or where this consumer began. */
     ConsumeRequest continuation() {
         if (session.host.hasPartitions(request.queue())) {
@@ -82,7 +94,7 @@ final class RabbitConsumer {
         }
         if ((count != prefetchCount || shared != null) && !leaving) {
             prefetchCount = count;
-            source.growPrefetch(count);
+            source.limitPrefetch(count);
         }
     }
 

@@ -33,6 +33,8 @@ final class RabbitSession {
     final DirectReplies replies;
     final OutgoingReplies outgoingReplies = new OutgoingReplies(this);
     final QueueMethods queues;
+    final SettingReports settings;
+    final PropertyReports properties;
     final AdapterSession gateway;
     private final Int2ObjectOpenHashMap<RabbitChannel> channels = new Int2ObjectOpenHashMap<>();
     private final Set<ChannelConsumers> unwritten = new LinkedHashSet<>();
@@ -49,6 +51,8 @@ final class RabbitSession {
         this.contents = new PartialContents(maxMessageBytes, connection.core);
         this.blocking = new BlockedNotice(connection);
         this.replies = new DirectReplies(requests, decoder, connection.wire);
+        this.settings = new SettingReports(connection.core, host);
+        this.properties = new PropertyReports(connection.core, host);
         this.queues = new QueueMethods(host, requests, connection.node.admin(), replies);
     }
 

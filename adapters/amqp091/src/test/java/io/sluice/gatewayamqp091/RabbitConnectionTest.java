@@ -1,21 +1,14 @@
 package io.sluice.gatewayamqp091;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.rabbitmq.client.AMQP;
-import com.rabbitmq.client.impl.AMQCommand;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Channel;
 import com.rabbitmq.client.impl.AMQImpl.Confirm;
 import com.rabbitmq.client.impl.AMQImpl.Connection;
 import com.rabbitmq.client.impl.AMQImpl.Queue;
 import com.rabbitmq.client.impl.AMQImpl.Tx;
-import com.rabbitmq.client.impl.Frame;
-import com.rabbitmq.client.impl.LongStringHelper;
-import com.rabbitmq.client.impl.Method;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
@@ -29,27 +22,15 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.queuegroups.api.LocalsPage;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The frames are written and read by the codec of RabbitMQ's client. */
-final class RabbitConnectionTest {
-    private static final int BODY_BYTES = 10_000;
-
-    private final AdapterRig rig = new AdapterRig();
-    private final AdapterRig.Socket socket =
-            rig.connect(new RabbitProtocol(List.of(), rig.tenants, rig.admin, () -> AdapterRig.NOW_MS));
-
-    private Map<String, Object> lastHeaders = Map.of();
-    private int heartbeatSeconds;
-
+final class RabbitConnectionTest extends RabbitClientFixture {
     @Test
     void aClientThatHangsUpWhileARateHoldsItsPublishLeavesAnEvent() throws IOException {
         openChannel();
@@ -102,6 +83,16 @@ final class RabbitConnectionTest {
         relieve.run();
         next(Basic.GetOk.class);
         assertThat(socket.unsentBytes()).isZero();
+    }
+
+    @Test
+    void theConsumerWithTheHigherPriorityGetsTheMessage() throws IOException {
+        openChannel();
+        consume("backup", true);
+        Map<String, Object> priority = Map.of("x-priority", 1L << 40);
+        call(new Basic.Consume(0, "jobs", "main", false, true, false, false, priority), Basic.ConsumeOk.class);
+        publish("jobs", 1);
+        assertThat(next(Basic.Deliver.class).getConsumerTag()).isEqualTo("main");
     }
 
     @Test
@@ -200,6 +191,33 @@ final class RabbitConnectionTest {
     }
 
     @Test
+    void aNewConsumerTakesItsWholePrefetchWithoutAFurtherCommand() throws IOException {
+        openChannel();
+        call(new Queue.Declare(0, "work", false, true, false, false, false, Map.of()), Queue.DeclareOk.class);
+        publish("work", 130);
+        call(new Basic.Qos(0, 120, false), Basic.QosOk.class);
+        // A change of the prefetch would now wait for the rate of operations.
+        rig.tenants.gate(AdapterRig.ACME).operationWaitNs = 60_000_000_000L;
+        call(new Basic.Consume(0, "work", "first", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        assertThat(rig.stats("amqp/work").ready()).isEqualTo(10);
+    }
+
+    @Test
+    void aShortQueueDropsNothingOfABurstOfLargeMessages() throws IOException {
+        openChannel();
+        Map<String, Object> arguments = Map.of("x-max-length", 10);
+        call(new Queue.Declare(0, "work", false, true, false, false, false, arguments), Queue.DeclareOk.class);
+        // The second consumer of a connection starts with a small prefetch in bytes.
+        consume("first", false);
+        call(new Basic.Consume(0, "work", "second", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        rig.shards.hold();
+        publish("work", 150);
+        rig.release();
+        rig.time.pass(1_000);
+        assertThat(rig.stats("amqp/work").unacked()).isEqualTo(150);
+    }
+
+    @Test
     void aFullChannelLeavesMessagesInTheirQueue() throws IOException {
         openChannel();
         publish("jobs", 3);
@@ -240,6 +258,31 @@ final class RabbitConnectionTest {
         }
         call(new Basic.Get(0, "work", true), Basic.GetEmpty.class);
         call(new Basic.Get(0, "amq.dead-letters", true), Basic.GetOk.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"consume,1000", "get,1000", "transaction,1000", "consume,0"})
+    void aNackThatSkipsTheQueuesBackoffIsReported(String taken, long backoffMs) throws IOException {
+        rig.admin.makeQueue("amqp/work", Map.of("redeliveryDelayMs", backoffMs));
+        openChannel();
+        publish("work", 1);
+        if (taken.equals("get")) {
+            call(new Basic.Get(0, "work", false), Basic.GetOk.class);
+        } else {
+            call(new Basic.Consume(0, "work", "c", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+            next(Basic.Deliver.class);
+        }
+        if (taken.equals("transaction")) {
+            call(new Tx.Select(), Tx.SelectOk.class);
+        }
+        send(1, new Basic.Nack(1, false, true));
+        if (taken.equals("transaction")) {
+            send(1, new Tx.Commit());
+        }
+        rig.time.pass(500);
+
+        assertThat(rig.ignoredSettings())
+                .isEqualTo(backoffMs == 0 ? List.of() : List.of("redeliveryDelayMs with a nack on amqp/work"));
     }
 
     @ParameterizedTest
@@ -455,25 +498,6 @@ final class RabbitConnectionTest {
                 .isEqualTo(cause.equals("client") ? List.of() : List.of((long) count));
     }
 
-    private void start(String key) throws IOException {
-        socket.send(Unpooled.copiedBuffer("AMQP\0\0\t\1", UTF_8));
-        next(Connection.Start.class);
-        Map<String, Object> client = Map.of("capabilities", Map.of("authentication_failure_close", true));
-        send(0, new Connection.StartOk(client, "PLAIN", LongStringHelper.asLongString("\0acme\0" + key), "en_US"));
-    }
-
-    private void open() throws IOException {
-        start(AdapterRig.KEY);
-        send(0, new Connection.TuneOk(1, next(Connection.Tune.class).getFrameMax(), heartbeatSeconds));
-        send(0, new Connection.Open("/", "", false));
-    }
-
-    private void openChannel() throws IOException {
-        open();
-        next(Connection.OpenOk.class);
-        call(new Channel.Open(""), Channel.OpenOk.class);
-    }
-
     /**
      * Two consumers share a prefetch of 1, which the shard cannot keep yet. The first has its message, and that of the
      * second waits.
@@ -488,46 +512,5 @@ final class RabbitConnectionTest {
         consume("second", false);
         assertThat(socket.in.readableBytes()).isZero();
         assertThat(socket.unsentBytes()).isGreaterThan(BODY_BYTES);
-    }
-
-    private void consume(String tag, boolean noAck) throws IOException {
-        call(new Basic.Consume(0, "jobs", tag, false, noAck, false, false, Map.of()), Basic.ConsumeOk.class);
-    }
-
-    private void publish(String queue, int count) throws IOException {
-        for (int i = 0; i < count; i++) {
-            send(1, new Basic.Publish(0, "", queue, true, false));
-            send(new AMQP.BasicProperties().toFrame(1, BODY_BYTES));
-            send(new Frame(AMQP.FRAME_BODY, 1, ByteBuffer.allocate(BODY_BYTES)));
-        }
-    }
-
-    private void call(Method method, Class<? extends Method> response) throws IOException {
-        send(1, method);
-        next(response);
-    }
-
-    private void send(int channel, Method method) throws IOException {
-        send(method.toFrame(channel));
-    }
-
-    private void send(Frame frame) throws IOException {
-        ByteBuf bytes = Unpooled.buffer();
-        frame.writeTo(new DataOutputStream(new ByteBufOutputStream(bytes)));
-        socket.send(bytes);
-    }
-
-    private <T extends Method> T next(Class<T> type) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteBufInputStream(socket.in));
-        AMQCommand command = new AMQCommand();
-        boolean whole = false;
-        while (!whole) {
-            whole = command.handleFrame(Frame.readFrom(in, () -> Integer.MAX_VALUE));
-        }
-        assertThat(command.getMethod()).isInstanceOf(type);
-        if (command.getContentHeader() instanceof AMQP.BasicProperties properties) {
-            lastHeaders = properties.getHeaders() == null ? Map.of() : properties.getHeaders();
-        }
-        return type.cast(command.getMethod());
     }
 }

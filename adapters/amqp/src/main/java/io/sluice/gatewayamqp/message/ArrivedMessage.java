@@ -2,6 +2,7 @@ package io.sluice.gatewayamqp.message;
 
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gatewayamqp.wire.AmqpFault;
+import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
@@ -47,8 +48,12 @@ public final class ArrivedMessage {
             GROUP_ID,
             GROUP_SEQUENCE);
 
+    private static final int USER_ID_FIELD = 1;
     private static final int TO_FIELD = 2;
     private static final int EXPIRY_FIELD = 8;
+
+    /** The group-sequence with which a JMS client ends a message group. */
+    private static final Long END_OF_GROUP = 0xFFFFFFFFL;
 
     private static final int MAX_MAP_ENTRIES = MessageBounds.WIDE.maxHeaders();
 
@@ -57,6 +62,11 @@ public final class ArrivedMessage {
     private final long nowMs;
     private final MessageBounds bounds;
     private final Map<String, String> headers = new LinkedHashMap<>();
+    private final MessageSettings settings = new MessageSettings();
+    private final RequestedDelay delay;
+    private @Nullable ActiveMqDelay activeMqDelay;
+    private int expiryAt = -1;
+    private boolean scheduled;
     private int keptStart;
     private int bodyStart;
     private int bodyEnd;
@@ -67,7 +77,6 @@ public final class ArrivedMessage {
     private long headerTypes;
     private int priority = Message.NO_PRIORITY;
     private long ttlMs;
-    private long delayMs = Message.QUEUE_DELAY;
     private String key = "";
     private @Nullable String to;
 
@@ -81,6 +90,7 @@ public final class ArrivedMessage {
         this.bytes = encoded.array();
         this.end = encoded.arrayOffset() + encoded.limit();
         this.nowMs = nowMs;
+        this.delay = new RequestedDelay(nowMs, settings);
         this.keptStart = encoded.arrayOffset() + encoded.position();
         this.bodyStart = end;
         this.bodyEnd = end;
@@ -88,7 +98,7 @@ public final class ArrivedMessage {
         for (SectionReader.Kind kind = in.next(); kind != null; kind = in.next()) {
             switch (kind) {
                 case HEADER -> readHeader(in);
-                case DELIVERY_ANNOTATIONS -> keptStart = in.sectionEnd();
+                case DELIVERY_ANNOTATIONS -> readDeliveryAnnotations(in);
                 case ANNOTATIONS, APPLICATION_PROPERTIES -> readMap(in, kind);
                 case PROPERTIES -> readProperties(in);
                 case DATA, SEQUENCE, VALUE -> readBody(in);
@@ -109,23 +119,47 @@ public final class ArrivedMessage {
         }
     }
 
+    private void readDeliveryAnnotations(SectionReader in) {
+        keptStart = in.sectionEnd();
+        try {
+            for (long left = Math.min(in.enter() / 2, MAX_MAP_ENTRIES); left > 0; left--) {
+                settings.deliveryAnnotation(in.simple() instanceof String name ? name : "");
+                in.simple();
+            }
+        } catch (AmqpFault malformed) {
+            // The section is dropped, so its content is no reason to reject the message.
+        }
+    }
+
     private void readMap(SectionReader in, SectionReader.Kind kind) {
+        int mapAt = in.position();
         long count = in.enter() / 2;
         if (count > MAX_MAP_ENTRIES) {
             throw new AmqpFault(
                     AmqpFault.INVALID_FIELD, count + " properties or annotations; the maximum is " + MAX_MAP_ENTRIES);
         }
         for (long i = 0; i < count; i++) {
+            int from = in.position();
             String name = in.simple() instanceof String text ? text : "";
             Object value = in.simple();
-            if (kind == SectionReader.Kind.ANNOTATIONS) {
-                if (value instanceof Long number) {
-                    annotate(name, number);
-                }
+            boolean isAnnotation = kind == SectionReader.Kind.ANNOTATIONS;
+            long delayMs = MessageSettings.isSetting(name) ? readSetting(name, value, isAnnotation) : 0;
+            if (isAnnotation) {
+                annotate(name, value);
+            } else if (delayMs > 0 && name.equals(RequestedDelay.ACTIVEMQ_DELAY)) {
+                activeMqDelay = new ActiveMqDelay(delayMs, mapAt, from, in.position());
             } else if (!headers.containsKey(name)) {
                 extract(name, value);
             }
         }
+    }
+
+    /** Returns the delay that the setting requests, or 0. An empty or zero value turns a setting off. */
+    private long readSetting(String name, @Nullable Object value, boolean isAnnotation) {
+        if (value != null && !value.equals(0L) && !value.equals("")) {
+            settings.property(name);
+        }
+        return delay.read(name, value, isAnnotation);
     }
 
     private void extract(String name, @Nullable Object value) {
@@ -136,25 +170,29 @@ public final class ArrivedMessage {
         }
     }
 
-    private void annotate(String name, long value) {
-        if (name.equals("x-opt-jms-dest")) {
-            toTopic = value == 1;
-            toJmsQueue = value == 0;
+    private void annotate(String name, @Nullable Object value) {
+        if (name.equals("x-opt-jms-dest") && value instanceof Long type) {
+            toTopic = type == 1;
+            toJmsQueue = type == 0;
             headers.put("JMSDeliveryMode", durable ? "PERSISTENT" : "NON_PERSISTENT");
-        } else if (name.equals("x-opt-delivery-time")) {
-            delayMs = Math.max(nowMs, value) - nowMs;
-        } else if (name.equals("x-opt-delivery-delay")) {
-            delayMs = Math.max(0, value);
+        } else if (name.equals(DelayHeader.NAME) && !headers.containsKey(name)) {
+            // RabbitMQ's clients send it as an annotation.
+            extract(name, value);
         }
     }
 
     private void readProperties(SectionReader in) {
         long count = Math.min(in.enter(), PROPERTY_HEADERS.size());
         for (int field = 0; field < count; field++) {
+            expiryAt = field == EXPIRY_FIELD ? in.position() : expiryAt;
             Object value = in.simple();
             String header = PROPERTY_HEADERS.get(field);
             if (field == TO_FIELD && value instanceof String address) {
                 to = address;
+            } else if (field == USER_ID_FIELD && value instanceof byte[] user && user.length > 0) {
+                settings.field("user-id");
+            } else if (END_OF_GROUP.equals(value) && header.equals(GROUP_SEQUENCE)) {
+                settings.field("group-sequence=-1");
             } else if (field == EXPIRY_FIELD && ttlMs == 0 && value instanceof Long expiryMs && expiryMs > 0) {
                 ttlMs = Math.max(1, Math.min(expiryMs - nowMs, MessageValidator.MAX_DURATION_MS));
             } else if (value instanceof String text
@@ -188,6 +226,28 @@ public final class ArrivedMessage {
         return toTopic ? GroupForm.TOPIC : toJmsQueue ? GroupForm.WORK : null;
     }
 
+    public MessageSettings settings() {
+        return settings;
+    }
+
+    /** Returns the delay that it requests, which is positive if it requests one. */
+    public long delayMs() {
+        return delay.delayMs();
+    }
+
+    /** Sets whether it waits as a scheduled message. Its stored form then has no delay, which would follow the wait. */
+    public void setScheduled(boolean scheduled) {
+        this.scheduled = scheduled;
+    }
+
+    public boolean hasGroup() {
+        return !key.isEmpty() && headers.containsKey(GROUP_ID);
+    }
+
+    public boolean hasHeader(String name) {
+        return headers.containsKey(name);
+    }
+
     /** Whether it is smaller within {@link MessageBounds#withShortValues}. */
     public boolean hasLongHeader() {
         return bodyStart - keptStart > Interchange.MAX_VALUE_BYTES
@@ -211,19 +271,29 @@ public final class ArrivedMessage {
 
     /** Returns the stored form. @throws AmqpFault if it exceeds a bound of key, headers or times */
     public ByteBuffer stored(long containerHash) {
-        int before = bodyStart - keptStart;
+        int before = bodyStart - keptStart - (activeMqDelay == null ? 0 : activeMqDelay.sizeBytes());
         ByteBuffer origin = ByteBuffer.allocate(ORIGIN_HEAD_BYTES + before + end - bodyEnd);
         origin.putLong(headerTypes)
                 .putLong(containerHash)
                 .put((byte) (durable ? 1 : 0))
                 .put((byte) (priority < 0 ? DEFAULT_PRIORITY : priority));
-        origin.putInt(before).put(bytes, keptStart, before).put(bytes, bodyEnd, end - bodyEnd);
+        origin.putInt(before);
+        long storedTtlMs = ttlMs;
+        if (activeMqDelay == null) {
+            origin.put(bytes, keptStart, before);
+        } else {
+            activeMqDelay.copyWithout(bytes, keptStart, bodyStart, expiryAt, origin);
+            if (ttlMs > 0 && !scheduled) {
+                storedTtlMs = Math.min(ttlMs + activeMqDelay.delayMs(), MessageValidator.MAX_DURATION_MS);
+            }
+        }
+        origin.put(bytes, bodyEnd, end - bodyEnd);
         Message message = new Message(
                 Arrays.copyOfRange(bytes, bodyStart, bodyEnd),
                 key,
                 headers,
-                ttlMs,
-                delayMs,
+                storedTtlMs,
+                scheduled ? Message.QUEUE_DELAY : delay.delayMs(),
                 Math.min(priority, bounds.maxPriority()),
                 Message.NOT_COMPRESSED,
                 new OriginSection(OriginSection.AMQP_1, origin.array()));

@@ -103,6 +103,11 @@ final class SectionReader {
         throw malformed("it has an unknown section");
     }
 
+    /** Returns the position of the next value. */
+    int position() {
+        return at;
+    }
+
     int sectionStart() {
         return sectionStart;
     }

@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.gatewayamqp.wire.TypeCodec;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageFormat;
@@ -23,8 +24,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.qpid.protonj2.codec.EncodingCodes;
 import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.UnsignedLong;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.ApplicationProperties;
 import org.apache.qpid.protonj2.types.messaging.Header;
@@ -33,20 +37,98 @@ import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.junit.jupiter.api.Test;
 
 class ArrivedMessageTest {
-    private static final long NOW_MS = 1_000_000;
+    private static final long NOW_MS = 1_700_000_000_000L;
 
     private final TypeCodec codec = TypeCodec.amqp();
 
     private byte[] sample() {
+        return encode(
+                new Header().setTimeToLive(5_000).setPriority((byte) 200),
+                new MessageAnnotations(Map.of(Symbol.valueOf("x-opt-delivery-time"), NOW_MS + 70)),
+                new Properties().setSubject("s").setGroupId("g"),
+                new ApplicationProperties(Map.of("n", -300, "nested", List.of(1))),
+                new AmqpValue<>("text"));
+    }
+
+    private byte[] delayedByActiveMq(String padding) {
+        return encode(
+                new Header().setTimeToLive(5_000),
+                new Properties().setAbsoluteExpiryTime(NOW_MS + 5_000),
+                new ApplicationProperties(new TreeMap<>(Map.of("A", padding, "AMQ_SCHEDULED_DELAY", 60_000, "n", 1))),
+                new AmqpValue<>("text"));
+    }
+
+    private byte[] encode(Object... sections) {
         ByteBuf out = Unpooled.buffer();
-        Stream.of(
-                        new Header().setTimeToLive(5_000).setPriority((byte) 200),
-                        new MessageAnnotations(Map.of(Symbol.valueOf("x-opt-delivery-time"), NOW_MS + 70)),
-                        new Properties().setSubject("s").setGroupId("g"),
-                        new ApplicationProperties(Map.of("n", -300, "nested", List.of(1))),
-                        new AmqpValue<>("text"))
-                .forEach(section -> out.writeBytes(codec.encode(section)));
+        Stream.of(sections).forEach(section -> out.writeBytes(codec.encode(section)));
         return ByteBufUtil.getBytes(out);
+    }
+
+    /** Returns the delay of a message with these properties, and the names of its settings without effect. */
+    private String delayOf(Map<String, Object> properties) {
+        ByteBuffer encoded = ByteBuffer.wrap(encode(new ApplicationProperties(properties)));
+        ArrivedMessage message = new ArrivedMessage(encoded, NOW_MS, MessageBounds.WIDE);
+        return MessageFormat.delayMs(message.stored(1), 0, Message.QUEUE_DELAY) + " "
+                + message.settings().ignored().stream()
+                        .map(IgnoredSetting::name)
+                        .toList();
+    }
+
+    @Test
+    void schedulingPropertiesOfAnyNumericTypeDelayAMessage() {
+        for (Object delay : List.of(700, 700L, (short) 700, 699.5, "700", UnsignedLong.valueOf(700))) {
+            assertThat(delayOf(Map.of("AMQ_SCHEDULED_DELAY", delay))).isEqualTo("700 []");
+        }
+        for (String name : List.of("_AMQ_SCHED_DELIVERY", "AMQ_SCHEDULED_TIME", "x-opt-scheduled-enqueue-time")) {
+            assertThat(delayOf(Map.of(name, NOW_MS + 700))).isEqualTo("700 []");
+        }
+        assertThat(delayOf(Map.of("AMQ_SCHEDULED_DELAY", 900, "_AMQ_SCHED_DELIVERY", NOW_MS + 700)))
+                .isEqualTo("900 []");
+    }
+
+    @Test
+    void aDelayThatIsOverLeavesTheDelayOfTheQueue() {
+        assertThat(delayOf(Map.of("_AMQ_SCHED_DELIVERY", NOW_MS - 1))).isEqualTo("-1 []");
+        assertThat(delayOf(Map.of("AMQ_SCHEDULED_DELAY", 0, "AMQ_SCHEDULED_REPEAT", 0)))
+                .isEqualTo("-1 []");
+    }
+
+    @Test
+    void wrongDelaysAndRepetitionsAreReportedAndNotRefused() {
+        for (Object delay : List.of(-1, "soon", true, Double.NaN)) {
+            assertThat(delayOf(Map.of("AMQ_SCHEDULED_DELAY", delay))).isEqualTo("-1 [invalid delay or time]");
+        }
+        assertThat(delayOf(Map.of("_AMQ_SCHED_DELIVERY", NOW_MS / 1_000))).isEqualTo("-1 [invalid delay or time]");
+        assertThat(delayOf(Map.of("AMQ_SCHEDULED_DELAY", UnsignedLong.valueOf(-1))))
+                .isEqualTo(MessageValidator.MAX_DURATION_MS + " [delay beyond ten years]");
+        assertThat(delayOf(Map.of("AMQ_SCHEDULED_DELAY", 700, "AMQ_SCHEDULED_CRON", "0 * * * *")))
+                .isEqualTo("700 [AMQ_SCHEDULED_CRON]");
+    }
+
+    @Test
+    void activeMqsDelayPostponesTheExpiryAndDoesNotReachConsumers() {
+        for (String padding : List.of("", "x".repeat(300))) {
+            ByteBuffer stored = store(delayedByActiveMq(padding));
+            assertThat(MessageFormat.ttlMs(stored, 0)).isEqualTo(65_000);
+            assertThat(MessageReader.headers(stored, 0)).containsOnlyKeys("A", "n");
+            ByteBuffer delivered = ByteBuffer.wrap(deliver(stored));
+            codec.read(delivered);
+            assertThat(codec.read(delivered)).hasFieldOrPropertyWithValue("absoluteExpiryTime", NOW_MS + 65_000);
+            assertThat(codec.read(delivered)).hasFieldOrPropertyWithValue("value", Map.of("A", padding, "n", 1));
+            assertThat(codec.read(delivered)).hasFieldOrPropertyWithValue("value", "text");
+            assertThat(MessageFormat.delayMs(store(deliver(stored)), 0, 0)).isZero();
+        }
+    }
+
+    @Test
+    void activeMqsDelayIsRemovedFromAMapWithOneByteForItsSize() {
+        byte[] name = codec.encode("AMQ_SCHEDULED_DELAY");
+        ByteBuf encoded = Unpooled.buffer().writeMedium(0x005374).writeByte(EncodingCodes.MAP8);
+        encoded.writeByte(1 + name.length + 2).writeByte(2).writeBytes(name);
+        encoded.writeByte(EncodingCodes.SMALLINT).writeByte(70);
+        ByteBuffer stored = store(ByteBufUtil.getBytes(encoded));
+        assertThat(MessageFormat.delayMs(stored, 0, 0)).isEqualTo(70);
+        assertThat(deliver(stored)).endsWith(0x74, EncodingCodes.MAP8, 1, 0);
     }
 
     private static ByteBuffer store(byte[] message) {
@@ -81,10 +163,10 @@ class ArrivedMessageTest {
     void damagedMessageIsRefusedOrCanBeStoredAndDelivered() {
         Random random = new Random(1);
         MessageValidator validator = new MessageValidator(1 << 20, MessageBounds.WIDE);
-        byte[] whole = sample();
+        List<byte[]> samples = List.of(sample(), delayedByActiveMq(""));
         int refusedCount = 0;
         for (int round = 0; round < 10_000; round++) {
-            byte[] bytes = whole.clone();
+            byte[] bytes = samples.get(round % 2).clone();
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             try {
                 ByteBuffer stored = store(bytes);
