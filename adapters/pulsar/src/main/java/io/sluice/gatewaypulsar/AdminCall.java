@@ -89,7 +89,13 @@ final class AdminCall implements AdapterClient, RequestReceiver {
                     .compose(begun -> new AdminRoutes(loop, session)
                             .serve(request.method().name(), path, text))
                     .otherwise(AdminResponse::of)
-                    .onSuccess(this::respond);
+                    .onSuccess(response -> {
+                        if (response.succeeded()) {
+                            AdminSettings.inQuery(request.query())
+                                    .forEach(setting -> session.core.reportIgnored(setting, ""));
+                        }
+                        respond(response);
+                    });
         }
     }
 

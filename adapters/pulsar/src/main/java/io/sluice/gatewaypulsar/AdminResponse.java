@@ -44,6 +44,10 @@ record AdminResponse(int status, Buffer body) {
         return error(status, why.reason);
     }
 
+    boolean succeeded() {
+        return status < 300;
+    }
+
     Future<Void> send(HttpServerResponse response) {
         return response.setStatusCode(status)
                 .putHeader("Content-Type", "application/json")

@@ -41,8 +41,7 @@ final class AdminRoutes {
                 + (words.size() > 4 ? "/" + words.get(4) : "");
         boolean listsPartitioned = words.size() == 4 && words.get(3).equals("partitioned");
         return switch (route) {
-            case "PUT namespaces" ->
-                changes.createGroup(TopicName.groupOf(namespace)).map(AdminResponse::of);
+            case "PUT namespaces" -> createNamespace(TopicName.groupOf(namespace), body);
             case "GET persistent" -> read(() -> topics.listPartitions(namespace));
             case "GET persistent/*" -> listsPartitioned ? read(() -> partitioned(namespace)) : notServed();
             case "GET non-persistent" -> read(List::of);
@@ -53,6 +52,14 @@ final class AdminRoutes {
             case "POST persistent/*/partitions" -> grow(topic(words), count(body));
             default -> notServed();
         };
+    }
+
+    private Future<AdminResponse> createNamespace(String group, String policies) {
+        return changes.createGroup(group).map(AdminResponse::of).onSuccess(response -> {
+            if (response.succeeded()) {
+                AdminSettings.inPolicies(policies).forEach(setting -> session.core.reportIgnored(setting, group));
+            }
+        });
     }
 
     private static String decode(String word) {

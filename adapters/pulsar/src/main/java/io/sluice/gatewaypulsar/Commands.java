@@ -25,6 +25,7 @@ final class Commands {
     private static final int LAST_OF_TRANSACTIONS = 63;
 
     private final PulsarLink link;
+    private final ClientSettings settings;
     private final Lookups lookups;
     private final Schemas schemas;
     private final Producers producers;
@@ -33,6 +34,7 @@ final class Commands {
     Commands(PulsarLink link) {
         this.link = link;
         Topics topics = new Topics(link.loop, link.gateway);
+        this.settings = new ClientSettings(link, topics);
         this.lookups = new Lookups(link, topics);
         this.schemas = new Schemas(link, topics);
         this.producers = new Producers(link, topics, schemas);
@@ -85,9 +87,14 @@ final class Commands {
             case PARTITIONED_METADATA -> Future.succeededFuture(lookups.partitions(id, fields));
             case LOOKUP -> Future.succeededFuture(Reply.lookup(id));
             case GET_TOPICS -> lookups.list(id, fields);
-            case PRODUCER -> producers.open(id, ProducerRequest.read(fields));
+            case PRODUCER ->
+                producers.open(id, ProducerRequest.read(fields)).onSuccess(opened -> settings.checkProducer(fields));
             case CLOSE_PRODUCER -> producers.close(command.ownerId()).map(Reply.success(id));
-            case SUBSCRIBE -> consumers.subscribe(SubscribeRequest.read(fields)).map(Reply.success(id));
+            case SUBSCRIBE ->
+                consumers
+                        .subscribe(SubscribeRequest.read(fields))
+                        .onSuccess(opened -> settings.checkConsumer(fields))
+                        .map(Reply.success(id));
             case CLOSE_CONSUMER -> consumers.close(command.ownerId()).map(Reply.success(id));
             case UNSUBSCRIBE -> consumers.unsubscribe(command.ownerId()).map(Reply.success(id));
             case SEEK -> consumers.seek(command).map(Reply.success(id));

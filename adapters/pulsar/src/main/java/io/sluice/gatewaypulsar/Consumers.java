@@ -271,6 +271,7 @@ final class Consumers {
     Future<Reply> ack(Command command) {
         PushedConsumer consumer = get(command.ownerId());
         consumer.ack(new AckRequest(command.fields()));
+        FieldSettings.ACK.check(link, command.fields(), consumer.topic.name());
         Reply receipt = Reply.acked(command.requestId(), command.ownerId());
         return command.awaitsResponse() ? consumer.applied().map(receipt) : Future.succeededFuture(receipt);
     }

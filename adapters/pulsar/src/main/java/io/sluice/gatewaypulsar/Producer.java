@@ -100,6 +100,7 @@ final class Producer {
             throw Refusal.of(ErrorCode.NOT_FOUND, "the topic was deleted");
         }
         batch.requireSupported();
+        FieldSettings.MESSAGE.check(link, batch.metadata(), topic.name());
         Codec codec = batch.codec();
         if (codec == null || batch.plainBytes() == 0 && !batch.payload().hasRemaining()) {
             return Future.succeededFuture(batch.payload());

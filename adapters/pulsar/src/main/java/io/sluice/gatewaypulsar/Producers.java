@@ -57,7 +57,7 @@ final class Producers {
         TopicName name = TopicName.parse(request.topic());
         topics.requirePublish(name);
         String producerName = request.name().isEmpty()
-                ? "sluice-"
+                ? ClientSettings.GENERATED_NAME
                         + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong() >>> 1)
                 : TopicName.valid("producer's name", request.name());
         Future<Topic> found = topics.getOrCreate(name);

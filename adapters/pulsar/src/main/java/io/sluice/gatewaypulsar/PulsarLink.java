@@ -15,6 +15,7 @@ import io.sluice.gatewaypulsar.wire.Malformed;
 import io.sluice.gatewaypulsar.wire.MessageFrame;
 import io.sluice.gatewaypulsar.wire.Reply;
 import io.sluice.gatewaypulsar.wire.ServerError;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
@@ -23,6 +24,7 @@ import io.sluice.protocol.frame.Features;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +53,9 @@ final class PulsarLink extends SocketAdapterClient {
     /** The first two bytes that a TLS client sends. */
     private static final int TLS_HANDSHAKE = 0x1603;
 
-    private static final LinkTraits TRAITS =
-            LinkTraits.of(PulsarProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY).withHeap(2_500, 1_900, 0);
+    private static final LinkTraits TRAITS = LinkTraits.of(
+                    PulsarProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY, Trait.NACKS_WITHOUT_DELAY)
+            .withHeap(2_500, 1_900, 0);
 
     final PulsarLoop loop;
 
@@ -60,6 +63,9 @@ final class PulsarLink extends SocketAdapterClient {
 
     /** Null before the login. */
     private @Nullable Commands commands;
+
+    /** The settings of the CONNECT that have no effect, until the login names the tenant. */
+    private List<IgnoredSetting> ignoredAtLogin = List.of();
 
     private boolean refreshes;
     private int announcedBytes;
@@ -95,6 +101,7 @@ final class PulsarLink extends SocketAdapterClient {
             if (commands != null) {
                 commands.serve(command, frame);
             } else if (command.type() == CommandType.CONNECT) {
+                ignoredAtLogin = FieldSettings.CONNECT.ignoredIn(command.fields());
                 logIn(ConnectRequest.read(command.fields()));
             } else {
                 disconnect("the client's first command is not CONNECT");
@@ -133,6 +140,8 @@ final class PulsarLink extends SocketAdapterClient {
     @Override
     public void loggedIn() {
         commands = new Commands(this);
+        ignoredAtLogin.forEach(setting -> core.reportIgnored(setting, ""));
+        ignoredAtLogin = List.of();
         int limit = sizeLimitBytes();
         announcedBytes = Math.max(
                 Math.max(limit / 2, limit - STORED_MARGIN_BYTES),

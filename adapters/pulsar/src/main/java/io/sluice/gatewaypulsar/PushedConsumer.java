@@ -33,6 +33,9 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
 
     private static final int SLOW_WITHDRAWAL_MS = 500;
 
+    /** How long a consumer that has lost the active role may keep its messages without acking any. */
+    private static final int HANDOVER_PATIENCE_MS = 10_000;
+
     /** The work of looking at one unacked message, in the bytes of a frame that take as long. */
     private static final int VISIT_BYTES = 8;
 
@@ -55,6 +58,9 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
     /** How many releases the shard has not applied yet. */
     private int releaseCount;
 
+    /** How often the client was told whether it is active. */
+    private long roleCount;
+
     private long withdrawalCount;
     private boolean ended;
     private @Nullable Future<Refusal> closed;
@@ -76,9 +82,30 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
             link.gateway.atEndOfTurn(() -> source.whenActiveChanges(active -> {
                 if (!ended) {
                     link.send(Reply.active(request.consumerId(), active));
+                    roleCount++;
+                    if (!active) {
+                        watchHandover(roleCount, unacked.count());
+                    }
                 }
             }));
         }
+    }
+
+    /**
+     * Makes a consumer that has lost the active role subscribe again if it stops acking. Its successor waits for those
+     * acks, but an application may ack only after further messages, which it would never get. A consumer that has timed
+     * out stays: the core requeues its messages, and a new consumer would get the role back although it still hangs.
+     */
+    private void watchHandover(long role, int unackedBefore) {
+        link.gateway.after(HANDOVER_PATIENCE_MS, () -> {
+            if (!ended && role == roleCount && unacked.count() > 0) {
+                if (unacked.count() == unackedBefore && !source.isTimedOut()) {
+                    dismiss(null);
+                } else {
+                    watchHandover(role, unacked.count());
+                }
+            }
+        });
     }
 
     private void delivered(Run run) {

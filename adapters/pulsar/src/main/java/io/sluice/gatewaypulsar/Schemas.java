@@ -10,6 +10,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -43,12 +44,12 @@ final class Schemas {
                 ByteBuffer.wrap(version).getLong());
         return link.loop
                 .schemas
-                .write(
-                        key,
-                        link.gateway.nowMs(),
-                        () -> new SchemaStore(link, name.address())
-                                .write(schema)
-                                .mapEmpty())
+                .write(key, link.gateway.nowMs(), () -> {
+                    if (store != null) {
+                        reportIfChanged(name, version);
+                    }
+                    return new SchemaStore(link, name.address()).write(schema).mapEmpty();
+                })
                 .onSuccess(stored -> {
                     if (store == null) {
                         rekey(key, name);
@@ -56,6 +57,15 @@ final class Schemas {
                 })
                 .map(version)
                 .recover(cause -> Future.failedFuture(explain(cause)));
+    }
+
+    /** Pulsar would check a schema against the topic's latest one. The producer does not wait for this read. */
+    private void reportIfChanged(TopicName name, byte[] version) {
+        new SchemaStore(link, name.address()).read(new byte[0]).onSuccess(latest -> {
+            if (latest.isPresent() && !Arrays.equals(latest.get().version(), version)) {
+                FieldSettings.PRODUCER.report(link, "compatibility check of a changed schema", name);
+            }
+        });
     }
 
     /** The refusal of a quota speaks of a message, although the application has sent none. */

@@ -70,6 +70,7 @@ final class SubscriptionOpening {
         SubscriptionSpec spec = new SubscriptionSpec(name, "", request.durable())
                 .withMode(request.type().mode)
                 .withExclusive(request.type() == Type.EXCLUSIVE)
+                .withRank(request.rank())
                 .withStart(sought == null ? start() : withinBatch(sought))
                 .withSeek(sought != null);
         return attempt(spec);

@@ -14,6 +14,7 @@ import io.sluice.protocol.OriginSection;
 import io.sluice.queuegroups.api.CommandType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.pulsar.common.api.proto.BaseCommand;
@@ -230,6 +231,43 @@ class ConsumerTest {
         client.socket.close();
 
         assertThat(standby.types()).containsExactlyInAnyOrder(Type.ACTIVE_CONSUMER_CHANGE, Type.MESSAGE, Type.MESSAGE);
+    }
+
+    private WireClient failoverAtLevel(int level) {
+        WireClient consumer = rig.connect();
+        consumer.ask(WireClient.subscribe(SubType.Failover, 1, each -> each.setPriorityLevel(level)), Type.SUCCESS);
+        consumer.flow(10);
+        return consumer;
+    }
+
+    @Test
+    void aLowerPriorityLevelTakesOverFromAConsumerThatHasStoppedAcking() {
+        rig.fill(3);
+        WireClient backup = failoverAtLevel(1);
+        backup.all();
+        WireClient primary = failoverAtLevel(0);
+        assertThat(backup.next().command().getActiveConsumerChange().isIsActive())
+                .isFalse();
+        backup.ack(AckType.Cumulative, 0);
+        rig.node.passEverywhere(11_000);
+        assertThat(primary.types()).containsExactly(Type.ACTIVE_CONSUMER_CHANGE);
+
+        rig.node.passEverywhere(10_000);
+        assertThat(backup.types()).contains(Type.CLOSE_CONSUMER);
+        assertThat(primary.entries()).isEqualTo(range(1, 3));
+    }
+
+    @Test
+    void aConsumerThatHasTimedOutIsNotMadeToSubscribeAgain() {
+        rig.node.admin.redefine(PulsarRig.STREAM, Map.of("form", "stream", "ackTimeoutMs", 2_000L));
+        rig.fill(3);
+        WireClient hung = failoverAtLevel(0);
+        WireClient backup = failoverAtLevel(1);
+        rig.node.passEverywhere(3_000);
+        assertThat(backup.types()).contains(Type.MESSAGE);
+        backup.ack(AckType.Cumulative, 2);
+        rig.node.passEverywhere(21_000);
+        assertThat(hung.types()).doesNotContain(Type.CLOSE_CONSUMER);
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,20 +35,30 @@ final class Groups {
     private static final int MAX_GROUPS = 1_000;
     private static final int GROUP_HEAP_BYTES = 2_000;
 
+    final ClientSettings settings;
+
     private final RocketLink link;
     private final Topics topics;
     private final Map<String, Use> uses = new HashMap<>(2);
 
     /** One consumer group that the connection uses. @param filters by topic */
-    private record Use(GroupChannel channel, Map<String, MessageFilter> filters, HeapCharge heap) {}
+    private record Use(
+            GroupChannel channel, Map<String, MessageFilter> filters, HeapCharge heap, AtomicBoolean startsAtEnd) {}
 
     Groups(RocketLink link, Topics topics) {
         this.link = link;
         this.topics = topics;
+        this.settings = new ClientSettings(link, topics);
     }
 
     GroupChannel channel(String group) {
         return use(group).channel;
+    }
+
+    /** Returns whether the latest heartbeat wants the group to skip the messages that are older than the group. */
+    boolean startsAtEnd(String group) {
+        Use use = uses.get(group);
+        return use != null && use.startsAtEnd.get();
     }
 
     private Use use(String group) {
@@ -74,7 +85,7 @@ final class Groups {
                 link.loop.services,
                 new GroupChannel.Address(topics.tenantId(), topics.home, group, link.wire.remoteHost()),
                 () -> link.tell(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", group), new byte[0]));
-        use = new Use(channel, new HashMap<>(2), link.core.heap().part(GROUP_HEAP_BYTES));
+        use = new Use(channel, new HashMap<>(2), link.core.heap().part(GROUP_HEAP_BYTES), new AtomicBoolean());
         uses.put(group, use);
         return use;
     }
@@ -94,6 +105,7 @@ final class Groups {
             String group = consumer.text("groupName");
             Use use = use(group);
             use.filters.clear();
+            use.startsAtEnd.set(ClientSettings.startsAtEnd(consumer));
             use.heap.set(GROUP_HEAP_BYTES);
             List<GroupChannel.SqlFilter> sql = new ArrayList<>();
             for (JsonBody subscription : consumer.objects("subscriptionDataSet")) {
@@ -110,6 +122,7 @@ final class Groups {
                     link.report(invalid.remark);
                 }
             }
+            settings.checkConsumer(consumer);
             joined.add(use.channel.join(client, sql, WAIT_MS));
         }
         return link.loop.within(WAIT_MS, Future.all(joined).map(Response.OK));

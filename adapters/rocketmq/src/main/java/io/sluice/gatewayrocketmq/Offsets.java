@@ -43,6 +43,7 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         long offset = request.number("commitOffset");
         if (topic != null && offset >= 0) {
             String queue = topic.address(partition).queue();
+            groups.settings.checkCommit(topic);
             channel.commit(
                     new CommittedOffset(
                             queue,
@@ -83,10 +84,22 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
                     }
                     return topic == null || !beginsAtZero
                             ? Future.succeededFuture(zero)
-                            : find(topic, partition, StreamReader.NO_TIME)
-                                    .map(place -> place.firstOffset() <= 1 ? zero : none);
+                            : hasFirstMessage(topic, partition, request.text("consumerGroup"))
+                                    .map(has -> has ? zero : none);
                 });
         return link.loop.within(QUERY_WAIT_MS, response);
+    }
+
+    /** Also reports a group that wants to begin at the end, but will get old messages. */
+    private Future<Boolean> hasFirstMessage(Topic topic, int partition, String group) {
+        return find(topic, partition, StreamReader.NO_TIME).map(place -> {
+            boolean hasFirst = place.firstOffset() <= 1;
+            if (hasFirst && place.stableOffset() > 1 && groups.startsAtEnd(group) && !Topics.isRetry(topic.name())) {
+                find(topic, partition, /* timeMs= */ 0)
+                        .onSuccess(first -> groups.settings.checkStart(topic, first.timeMs()));
+            }
+            return hasFirst;
+        });
     }
 
     /** Returns whether a missing topic is a deleted retry topic. Its offset would skip messages of the next one. */

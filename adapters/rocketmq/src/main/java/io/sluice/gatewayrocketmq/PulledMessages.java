@@ -45,8 +45,15 @@ final class PulledMessages implements StreamReader.Sink {
     private final @Nullable MessageCodec codec;
     private long steps;
 
-    /** @param maxCount of matching messages */
-    record Wanted(Topic topic, int partition, int maxCount) {}
+    /**
+     * @param maxCount of matching messages
+     * @param retries null unless a consumer pulls from a retry topic
+     */
+    record Wanted(
+            Topic topic,
+            int partition,
+            int maxCount,
+            @Nullable PausedRetries retries) {}
 
     record Pulled(RocketMessage message, MessageCodec.Place place) {}
 
@@ -69,7 +76,8 @@ final class PulledMessages implements StreamReader.Sink {
                 at < messages.limit() && found.size() < wanted.maxCount && steps < MAX_FILTER_STEPS;
                 at += MessageFormat.sizeBytes(messages, at)) {
             if (matches(messages, at, publishedMs)) {
-                if (!room.covers(PlainBodies.decompressedBytes(messages, at))) {
+                if ((wanted.retries != null && wanted.retries.stopsAt(messages, at))
+                        || !room.covers(PlainBodies.decompressedBytes(messages, at))) {
                     break;
                 }
                 add(messages, at, offset - 1 + count, publishedMs);

@@ -23,6 +23,7 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
     private static final int MAX_PULL_COUNT = 1_024;
     private static final int MAX_PULL_BYTES = 1 << 20;
     private static final int MAX_HOLD_MS = 30_000;
+    private static final int PAUSE_CHECK_MS = 1_000;
 
     /** A pull whose filter has skipped all messages reads eight times as many, up to this number. */
     private static final int MAX_SCAN_COUNT = 4_096;
@@ -115,7 +116,10 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
         }
         Topic topic = topics.get(pull.topic);
         From from = topic.from(pull.partition, offset, pull.maxBytes, scanCount);
-        PulledMessages.Wanted wanted = new PulledMessages.Wanted(topic, pull.partition, pull.maxCount);
+        PausedRetries retries = Topics.isRetry(pull.topic)
+                ? new PausedRetries(link.loop.node.directory(), topics.tenantId(), topics.home)
+                : null;
+        PulledMessages.Wanted wanted = new PulledMessages.Wanted(topic, pull.partition, pull.maxCount, retries);
         return link.core
                 .streams()
                 .pollConcurrently(from, waitMs, () -> new PulledMessages(link.wire, wanted, filter.get(), codec))
@@ -129,6 +133,8 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
                                 fields(place, read.nextOffset),
                                 read.encoded,
                                 read.room));
+                    } else if (read == null && waitMs > 0 && retries != null && retries.hasStopped()) {
+                        return readAfterPause(pull, filter);
                     } else if (read == null) {
                         return Future.succeededFuture(empty(pull, Offsets.reached(place), offset));
                     }
@@ -138,6 +144,13 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
                             : Future.succeededFuture(
                                     response(ResponseCode.PULL_RETRY_IMMEDIATELY, place, read.nextOffset));
                 });
+    }
+
+    /** Reads a retry topic again later, since the end of another topic's pause does not wake its readers. */
+    private Future<Response> readAfterPause(Pull pull, Supplier<MessageFilter> filter) {
+        long delayMs = Math.max(0, Math.min(PAUSE_CHECK_MS, pull.endMs - link.loop.nowMs()));
+        return Future.<Void>future(due -> link.loop.services.timers().after(delayMs, due::complete))
+                .compose(due -> read(pull, filter, pull.offset, pull.maxCount));
     }
 
     /**

@@ -163,7 +163,7 @@ final class Requests {
             case RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE ->
                 sends.send(new SendRequest(request));
             case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE ->
-                topics.afterCreation(request.text("topic")).compose(OneShot.of(done -> pulls.pull(request)));
+                topics.afterCreation(request.text("topic")).compose(OneShot.of(done -> pull(request)));
             case RequestCode.UPDATE_CONSUMER_OFFSET -> offsets.update(request);
             case RequestCode.CONSUMER_SEND_MSG_BACK -> sendBacks.sendBack(request);
             case RequestCode.END_TRANSACTION -> transactions.end(request);
@@ -175,6 +175,14 @@ final class Requests {
                 topics.afterCreation(request.text("topic")).compose(done -> offsets.search(request));
             default -> handleOperation(request);
         };
+    }
+
+    private Future<Response> pull(Command request) {
+        Future<Response> response = pulls.pull(request);
+        if (!response.failed()) {
+            groups.settings.checkPull(request);
+        }
+        return response;
     }
 
     /** Serves the requests that nothing below charges to the tenant's rate of operations. */

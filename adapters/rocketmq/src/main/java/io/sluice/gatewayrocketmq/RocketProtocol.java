@@ -27,7 +27,7 @@ public final class RocketProtocol implements GatewayProtocol {
             RocketCluster cluster,
             LongSupplier nowMs) {
         this.endpoints = List.copyOf(endpoints);
-        this.node = new RocketNode(directory, admin, cluster, new Coordinators(directory, cluster), nowMs);
+        this.node = new RocketNode(directory, admin, cluster, new Coordinators(directory, admin, cluster), nowMs);
     }
 
     @Override

@@ -60,11 +60,12 @@ record SendBacks(RocketLink link, Topics topics, Sends sends) {
 
     /** @param id tells the message from one at the same position in a topic that was created again; may be empty */
     private Future<RocketMessage> read(Topic topic, Position position, String id) {
-        PulledMessages.Wanted wanted = new PulledMessages.Wanted(topic, position.partition(), 1);
+        PulledMessages.Wanted wanted = new PulledMessages.Wanted(topic, position.partition(), 1, null);
         return link.core
                 .streams()
                 .pollConcurrently(
-                        topic.from(position.partition(), position.offset(), /* maxBytes= */ 1, /* maxCount= */ 1),
+                        topic.from(position.partition(), position.offset(), /* maxBytes= */ 1, /* maxCount= */ 1)
+                                .ignoringPause(),
                         READ_WAIT_MS,
                         () -> new PulledMessages(link.wire, wanted, MessageFilter.ALL, null))
                 .map(polled -> {

@@ -156,7 +156,11 @@ final class Sends {
         Future<String> chosen = Topics.isRetry(name)
                 ? retryTarget(name, messages.get(0), request.maxRetries())
                 : Future.succeededFuture(name);
-        return holding(messages, chosen.compose(topics::getOrCreate))
+        Future<Topic> found = chosen.compose(topics::getOrCreate);
+        if (!found.failed()) {
+            groups.settings.checkSend(request, messages, found.result());
+        }
+        return holding(messages, found)
                 .compose(OneShot.of(
                         topic -> store(topic, target, messages, !topic.name().equals(name))));
     }

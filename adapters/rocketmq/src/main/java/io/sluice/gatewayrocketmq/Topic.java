@@ -45,7 +45,6 @@ record Topic(String name, TenantView tenant, String home, String queue, QueueVie
         QueueAddress address = address(partition);
         GroupView group = Objects.requireNonNull(tenant.group(address.group()));
         long streamId = Objects.requireNonNull(group.queues().get(queue)).queueId();
-        return new From(
-                address, streamId, offset + 1, maxBytes, /* uncommitted= */ false, /* compressed= */ false, maxCount);
+        return new From(address, streamId, offset + 1, maxBytes).withMaxCount(maxCount);
     }
 }

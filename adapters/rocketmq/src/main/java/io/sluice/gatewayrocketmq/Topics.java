@@ -38,7 +38,7 @@ final class Topics {
     /** What the option {@code alias} holds. */
     private static final int MAX_NAME_BYTES = 255;
 
-    private static final int NEW_PARTITIONS = 4;
+    static final int NEW_PARTITIONS = 4;
     private static final long NEW_RETENTION_MS = TimeUnit.DAYS.toMillis(3);
 
     /** A topic has no limit on its number of messages, but a stream needs one. */
@@ -50,7 +50,7 @@ final class Topics {
     private static final int ROUTE_WAIT_MS = 2_000;
 
     /** The topic whose route RocketMQ's producers use for a topic that does not exist. */
-    private static final String TEMPLATE = "TBW102";
+    static final String TEMPLATE = "TBW102";
 
     private static final int READ_AND_WRITE = 6;
 

@@ -10,7 +10,9 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.tenantmanager.api.Limits;
+import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -65,6 +67,34 @@ class ConsumerGroupTest {
         a.begin(RequestCode.UPDATE_CONSUMER_OFFSET, "", "commitOffset=1");
         rig.node.passEverywhere(1_000);
         assertThat(rig.events()).contains("a consumer group could not be stored", "sluice presence delete");
+    }
+
+    @Test
+    void aStreamWithKeepUnackedIsRetainedFromTheFirstQueryOfAMemberAndAfterARewind() {
+        rig.node.admin.redefine(RocketRig.STREAM, Map.of("form", "stream", "keepUnacked", true, "partitions", 2L));
+        List<Promise<Void>> retentions = rig.node.admin.retentions;
+        offset(a);
+        assertThat(rig.node.neededFloors(RocketRig.STREAM)).as("no member").isEmpty();
+
+        a.heartbeat("a", "TAG", "*");
+        int query = a.begin(RequestCode.QUERY_CONSUMER_OFFSET, "");
+        rig.node.passEverywhere(500);
+        assertThat(a.response(query)).isNull();
+        retentions.get(0).complete();
+        assertThat(a.await(query).getCode()).isZero();
+
+        a.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "commitOffset=5");
+        a.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "commitOffset=7");
+        assertThat(retentions).hasSize(1);
+        assertThat(rig.node.neededFloors(RocketRig.STREAM).values())
+                .containsExactly(new GroupFloor(8, "%ROCKETMQ%g"), new GroupFloor(1, "%ROCKETMQ%g"));
+
+        assertThat(rig.events()).doesNotContain("keepUnacked");
+        RemotingCommand rewound = a.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "commitOffset=2");
+        assertThat(rewound.getCode()).as("although the partitions are silent").isZero();
+        assertThat(retentions).hasSize(2);
+        rig.node.passEverywhere(1_000);
+        assertThat(rig.events()).contains("keepUnacked does not protect");
     }
 
     @Test

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +54,50 @@ class WaitingPullsTest {
         assertThat(pulls)
                 .allSatisfy(
                         id -> assertThat(RocketRig.texts(client.response(id))).containsExactly("a"));
+    }
+
+    @Test
+    void theyWaitDuringAPauseAndItsEndWakesThem() {
+        pause(true);
+        client.send("a");
+        List<Integer> pulls = beginPulls();
+        rig.node.time.pass(5_000);
+        assertThat(reads).hasSizeLessThan(8);
+        assertThat(pulls).allMatch(id -> client.response(id) == null);
+        RemotingCommand empty = client.pull(0);
+        assertThat(empty.getCode()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
+        assertThat(empty.getExtFields()).containsEntry("nextBeginOffset", "0");
+
+        pause(false);
+        rig.node.time.pass(20);
+        assertThat(pulls)
+                .allSatisfy(
+                        id -> assertThat(RocketRig.texts(client.response(id))).containsExactly("a"));
+    }
+
+    @Test
+    void aMessageOfAPausedTopicCanBeSentBackAndItsRetryWaits() {
+        client.send("a");
+        client.send("other", "topic=%RETRY%g", "properties=RETRY_TOPIC\u0001u");
+        pause(true);
+        String[] back = {"group=g", "originTopic=t", "offset=0", "delayLevel=1"};
+        assertThat(client.ask(RequestCode.CONSUMER_SEND_MSG_BACK, "", back).getCode())
+                .isZero();
+        client.send("again", "topic=%RETRY%g", "properties=RETRY_TOPIC\u0001t");
+        assertThat(RocketRig.texts(client.pull(0, "topic=%RETRY%g"))).containsExactly("other");
+
+        rig.node.reads.beforeEach = reads::add;
+        int pull = client.beginPull(1, "topic=%RETRY%g", "sysFlag=2");
+        rig.node.time.pass(5_000);
+        assertThat(client.response(pull)).isNull();
+        assertThat(reads).hasSizeLessThan(12);
+        pause(false);
+        rig.node.time.pass(1_200);
+        assertThat(RocketRig.texts(client.response(pull))).startsWith("again");
+    }
+
+    private void pause(boolean paused) {
+        rig.node.admin.redefine(RocketRig.STREAM, Map.of("form", "stream", "paused", paused));
     }
 
     @Test

@@ -65,6 +65,16 @@ final class AdminRoutesIT {
     }
 
     @Test
+    void reportsThePoliciesOfANewNamespaceAndTheParametersWithoutEffect() throws Exception {
+        create("namespaces/shop/us", "{\"message_ttl_in_seconds\": 60, \"bundles\": {\"numBundles\": 4}}");
+        list(admin, TOPICS + "?bundle=0x00000000_0x80000000&includeSystemTopic=false");
+
+        assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/events?kind=setting-ignored", ""))
+                .contains("'message_ttl_in_seconds' has no effect", "shop.us", "'bundle' has no effect")
+                .doesNotContain("'bundles'", "includeSystemTopic");
+    }
+
+    @Test
     void createsListsAndGrowsTopics() throws Exception {
         assertThat(list(admin, TOPICS)).isEmpty();
         create(TOPICS + "/Plain%3A1", "");

@@ -63,8 +63,10 @@ class JavaClientIT {
     }
 
     @AfterEach
-    void close() throws PulsarClientException {
+    void close() throws IOException {
         client.close();
+        assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/events?kind=setting-ignored", ""))
+                .doesNotContain("has no effect");
     }
 
     private Producer<String> producer() throws PulsarClientException {

@@ -67,8 +67,10 @@ class JavaClientIT {
     }
 
     @AfterEach
-    void shutDown() {
+    void shutDown() throws IOException {
         shutdowns.forEach(Runnable::run);
+        assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/events?kind=setting-ignored", ""))
+                .doesNotContain("has no effect");
     }
 
     /** The node is cold and shared, so the timeouts are longer than the defaults. */

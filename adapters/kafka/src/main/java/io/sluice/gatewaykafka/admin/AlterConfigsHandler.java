@@ -57,7 +57,10 @@ final class AlterConfigsHandler implements KafkaHandler {
                             incremental ? topic.configs().overrides() : new HashMap<>();
                     AdminOutcome outcome = ConfigEdit.applyToTopic(asked.edits, overrides);
                     return outcome.isDone()
-                            ? change.change(topic.stream(0), topic.configs().changeTo(overrides))
+                            ? change.whenStored(
+                                    change.change(
+                                            topic.stream(0), topic.configs().changeTo(overrides)),
+                                    ignored -> ignored.reportConfigs(asked.edits, overrides))
                             : outcome.now();
                 }));
     }

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.admin;
 
+import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.link.KafkaResponse;
@@ -13,6 +14,7 @@ import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Serves DescribeConfigs from this node's directory. */
 final class DescribeConfigsHandler implements KafkaHandler {
@@ -25,6 +27,7 @@ final class DescribeConfigsHandler implements KafkaHandler {
         List<Described> asked =
                 in.list("resources", () -> new Described(ConfigOwner.read(in), in.strings("configurationKeys")));
         boolean synonyms = in.bool("includeSynonyms");
+        boolean documented = in.bool("includeDocumentation");
         TopicLookup topics = request.client().topics();
         return Future.succeededFuture(out -> out.list("results", asked, each -> {
             List<ShownConfig> configs = new ArrayList<>();
@@ -38,9 +41,16 @@ final class DescribeConfigsHandler implements KafkaHandler {
                 if (synonyms) {
                     config.writeSynonyms(out, source);
                 }
-                out.put("configType", config.kind().type()).put("documentation", (String) null);
+                out.put("configType", config.kind().type())
+                        .put("documentation", documented ? documentation(request.client(), each.owner, config) : null);
             });
         }));
+    }
+
+    private static @Nullable String documentation(KafkaClient client, ConfigOwner owner, ShownConfig config) {
+        return owner.isTopic()
+                ? new IgnoredConfigs(client, owner.name()).documentation(config)
+                : IgnoredConfigs.brokerDocumentation(config);
     }
 
     private static AdminOutcome ofTopic(TopicLookup topics, String name, List<ShownConfig> configs) {

@@ -18,6 +18,7 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,16 @@ final class TopicChange {
         return found.topic() != null || isUnknown(found)
                 ? calls.run(client, name, ControlCalls.WAIT_MS, attempt)
                 : AdminOutcome.of(found).now();
+    }
+
+    /** Reports the settings without effect, unless the change fails or is only validated. Returns the outcome. */
+    Future<AdminOutcome> whenStored(Future<AdminOutcome> outcome, Consumer<IgnoredConfigs> report) {
+        return outcome.map(result -> {
+            if (result.isDone() && !validateOnly) {
+                report.accept(new IgnoredConfigs(client, name));
+            }
+            return result;
+        });
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.sluice.gatewaykafka.admin;
 
-import io.sluice.gatewaykafka.brokers.Brokers;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.link.KafkaResponse;
@@ -70,13 +69,9 @@ final class TopicRequests {
     /** Writes a topic that was created. If the request only validates, there is no topic and so no id. */
     private static void writeMade(ResponseWriter out, KafkaClient client, String name, Shape shape) {
         KafkaTopic topic = client.topics().find(name, TopicAccess.MANAGE).topic();
-        Brokers brokers = client.node().cluster().brokers(client.peer().hasTls());
         AdminOutcome.DONE.write(out.put("topicId", topic == null ? KafkaTopic.NO_ID : topic.uuid()));
         out.put("numPartitions", shape.partitions)
-                .put(
-                        "replicationFactor",
-                        brokers.replicaIds(topic == null ? 0 : topic.group(0).shard())
-                                .size())
+                .put("replicationFactor", new IgnoredConfigs(client, name).replicaCount())
                 .list(
                         "configs",
                         ShownConfig.ofTopic(shape.overrides, client.topics()),
@@ -92,7 +87,7 @@ final class TopicRequests {
     private Future<AdminOutcome> create(
             KafkaClient client, WantedTopic wanted, boolean validateOnly, String mark, Map<String, Shape> shapes) {
         TopicChange change = new TopicChange(client, wanted.name, validateOnly);
-        return change.run(calls, () -> {
+        Future<AdminOutcome> created = change.run(calls, () -> {
             int named = wanted.assigned.isEmpty() ? wanted.partitions : wanted.assigned.size();
             int count = named == UNSET ? BrokerConfig.partitions(client.topics()) : named;
             Map<String, String> overrides = new HashMap<>();
@@ -102,6 +97,13 @@ final class TopicRequests {
             return checked.isDone()
                     ? change.create(TopicConfigs.ofNew(wanted.name, count, overrides, mark))
                     : checked.now();
+        });
+        return change.whenStored(created, ignored -> {
+            ignored.reportConfigs(wanted.configs, Objects.requireNonNull(shapes.get(wanted.name)).overrides);
+            ignored.reportReplicationFactor(wanted.replicas);
+            if (!wanted.assigned.isEmpty()) {
+                ignored.reportAssignment();
+            }
         });
     }
 
@@ -150,7 +152,9 @@ final class TopicRequests {
         TopicChange change = new TopicChange(client, wanted.name, validateOnly);
         int assignedCount = wanted.assigned.isEmpty() ? UNSET : wanted.assigned.size();
         AdminOutcome checked = checkCount(wanted.count);
-        return checked.isDone() ? change.run(calls, () -> change.grow(wanted.count, assignedCount)) : checked.now();
+        Future<AdminOutcome> grown =
+                checked.isDone() ? change.run(calls, () -> change.grow(wanted.count, assignedCount)) : checked.now();
+        return wanted.assigned.isEmpty() ? grown : change.whenStored(grown, IgnoredConfigs::reportAssignment);
     }
 
     Future<KafkaResponse> delete(KafkaRequest request) {

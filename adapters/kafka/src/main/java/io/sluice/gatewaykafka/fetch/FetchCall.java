@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gatewaykafka.link.ClientSettings;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.link.KafkaResponse;
@@ -72,6 +73,7 @@ public final class FetchCall {
         TopicLookup lookup = client.topics();
         byName.forEach((name, partitions) -> resolve(lookup.find(name, TopicAccess.CONSUME), partitions));
         byId.forEach((id, partitions) -> resolve(history.find(lookup, id), partitions));
+        ClientSettings.checkRack(client, polled.isEmpty() ? "" : in.string("rackId"));
         int waitMs = minBytes > 1 ? maxWaitMs : history.waitMs(maxWaitMs);
         Peer peer = client.peer();
         StreamReader reader = client.gateway().core.streams();

@@ -5,6 +5,7 @@ import io.sluice.gatewaykafka.groups.coordinator.ClientName;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
 import io.sluice.gatewaykafka.groups.members.MemberIdentity;
+import io.sluice.gatewaykafka.link.ClientSettings;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.KafkaRequest;
@@ -48,6 +49,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
         String groupId = in.string("groupId");
         int generation = in.int32("generationIdOrMemberEpoch");
         MemberIdentity who = GroupFields.readIdentity(in);
+        long retentionMs = in.int64("retentionTimeMs");
         TopicLookup lookup = request.client().topics();
         List<CommittedOffset> offsets = new ArrayList<>();
         List<CheckedTopic> topics = in.list("topics", () -> readCommits(request, lookup, offsets));
@@ -62,6 +64,12 @@ record OffsetChanges(GroupCoordinators coordinators) {
                         groupId,
                         who.memberId(),
                         group -> group.commit(client, who, generation, offsets));
+        if (!offsets.isEmpty()) {
+            stored.onSuccess(done -> {
+                ClientSettings.checkOffsetRetention(request.client(), retentionMs);
+                ClientSettings.checkStreams(request.client(), offsets);
+            });
+        }
         return stored.map(KafkaError.NONE)
                 .recover(GroupRefusal.as(error -> error == KafkaError.GROUP_ID_NOT_FOUND ? missing : error))
                 .map(error -> out -> write(out, topics, topic -> error));
@@ -91,6 +99,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
             ClientName sender = ClientName.of(client);
             staged = coordinators.call(
                     client, groupId, group -> group.stage(sender, name, writer, who, generation, offsets));
+            staged.onSuccess(status -> ClientSettings.checkStreams(client, offsets));
         }
         return staged.map(status -> StepErrors.ofStaging(client, status))
                 .recover(GroupRefusal.as(error -> error))

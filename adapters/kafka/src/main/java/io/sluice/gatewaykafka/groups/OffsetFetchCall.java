@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,12 +131,14 @@ final class OffsetFetchCall {
     }
 
     private Future<Fetched> attempt(Asked asked, @Nullable Set<String> names) {
+        List<String> consumable = consumable(asked);
         return coordinators
                 .call(
                         client,
                         asked.groupId,
-                        group ->
-                                group.admitFetch(asked.memberId, asked.epoch).compose(admitted -> group.offsets(names)))
+                        group -> group.admitFetch(asked.memberId, asked.epoch)
+                                .compose(admitted -> group.retain(consumable))
+                                .compose(retained -> group.offsets(names)))
                 .compose(offsets -> sift(asked, offsets))
                 .recover(cause -> {
                     if (!(cause instanceof GroupRefusal refusal && passes(refusal.error()) && mayWait())) {
@@ -145,6 +148,15 @@ final class OffsetFetchCall {
                     client.gateway().after(RETRY_MS, () -> attempt(asked, names).onComplete(next));
                     return next.future();
                 });
+    }
+
+    /** Returns the named topics that the client may consume. */
+    private List<String> consumable(Asked asked) {
+        TopicLookup lookup = client.topics();
+        return Objects.requireNonNullElse(asked.topics, List.<AskedPartitions>of()).stream()
+                .flatMap(each -> Stream.ofNullable(each.topic().name()))
+                .filter(name -> lookup.may(name, TopicAccess.CONSUME))
+                .toList();
     }
 
     private boolean mayWait() {

@@ -347,6 +347,10 @@ final class ProduceLane {
                 // The later batches may be stored too, and a new epoch would store them twice.
                 return new BatchRefusal(KafkaError.PRODUCER_FENCED, refusal.reason);
             }
+            if (refusal.code == ErrorCode.QUOTA_EXCEEDED) {
+                // Most clients drop the text of an error. The event has no usage, so that its repeats merge.
+                owner.client.report("a batch was refused: " + refusal.reason.replaceFirst(", \\d+ are in use", ""));
+            }
             return OversizedRecords.explain(owner.client, batch, BatchRefusal.of(refusal));
         }
     }

@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The configs of a topic, with the defaults of Kafka 4.2. */
+/**
+ * The configs of a topic, with their valid values and the defaults of Kafka 4.2. {@link io.sluice.metrics.SettingTable}
+ * says which of them have an effect.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // The function of a kind has no state.
 public enum KafkaConfig {
     CLEANUP_POLICY("delete", listOf("compact|delete", "compact and delete"), "log.cleanup.policy"),

@@ -7,7 +7,9 @@ import io.sluice.gatewaykafka.KafkaRig;
 import io.sluice.gatewaykafka.brokers.Broker;
 import io.sluice.gatewaykafka.brokers.Brokers;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
+import io.sluice.gatewaykafka.topics.KafkaConfig;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.metrics.SettingTable;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.Verdict;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
@@ -130,6 +133,74 @@ class TopicHandlersTest {
         admin.makeQueue("kafka/t", Map.of("form", "stream"));
         assertThat(deleted(id)).isEqualTo("t UNKNOWN_TOPIC_ID");
         assertThat(delete("t", 6)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void theTableOfSettingsHasExactlyTheConfigsThatAreAccepted() {
+        assertThat(acceptedNames("topic config"))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(KafkaConfig.values()).map(KafkaConfig::key).toList());
+        assertThat(acceptedNames("broker config"))
+                .containsExactlyInAnyOrderElementsOf(
+                        BrokerConfig.ALL.stream().map(BrokerConfig::key).toList());
+    }
+
+    private static List<String> acceptedNames(String heading) {
+        return SettingTable.KAFKA.scope(heading).rows().stream()
+                .filter(row -> row.treatment() != SettingTable.Treatment.REFUSED)
+                .flatMap(row -> row.names().stream())
+                .filter(name -> name.matches("[a-z0-9.]+"))
+                .toList();
+    }
+
+    @Test
+    void reportsOnlyTheStoredSettingsThatHaveNoEffect() {
+        rig.cluster.set(new Brokers(List.of(FixedCluster.SELF), List.of(FixedCluster.SELF), List.of(List.of(1, 2, 3))));
+        CreatableTopic usual = topic(
+                "usual", "segment.ms=5", "retention.ms=5", "min.insync.replicas=2", "remote.storage.enable=FALSE");
+        assertThat(create(usual.setReplicationFactor((short) 3))).isEqualTo(Errors.NONE);
+        client.ask(making(topic("dry", "compression.type=lz4")).setValidateOnly(true), CreateTopicsResponseData.class);
+        assertThat(create(topic("bad", "compression.type=lz4", "no.such=1"))).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(edit(TOPIC, "usual", DELETE, "max.compaction.lag.ms", "")).isEqualTo(Errors.NONE);
+        assertThat(rig.node.ignoredSettings()).isEmpty();
+
+        create(topic("t", "compression.type=lz4", "min.insync.replicas=3"));
+        edit(TOPIC, "usual", SET, "max.compaction.lag.ms", "60000");
+        edit(TOPIC, "usual", SET, "compression.type", "zstd");
+        CreatableTopic placed = topic("placed").setReplicationFactor((short) -1);
+        placed.assignments().add(new CreateTopicsRequestData.CreatableReplicaAssignment().setBrokerIds(List.of(1)));
+        create(placed);
+
+        assertThat(rig.node.ignoredSettings())
+                .containsExactly(
+                        "compression.type=lz4 on kafka/t",
+                        "compression.type=zstd for a tenant without compression on kafka/usual",
+                        "max.compaction.lag.ms on kafka/usual",
+                        "min.insync.replicas above the majority on kafka/t",
+                        "replica assignment on kafka/placed",
+                        "replication factor above the shard's replicas on kafka/t");
+    }
+
+    @Test
+    void theDocumentationOfAConfigSaysThatItHasNoEffect() {
+        create(topic("t", "compression.type=gzip"));
+
+        assertThat(documentation(TOPIC, "t", "compression.type")).contains("=gzip' has no effect", "Use `zstd`");
+        assertThat(documentation(TOPIC, "t", "segment.ms")).contains("has no effect");
+        assertThat(documentation(TOPIC, "t", "retention.ms")).isNull();
+        assertThat(documentation(BROKER, "1", "log.roll.ms")).contains("has no effect");
+        assertThat(documentation(BROKER, "1", "default.replication.factor")).contains("the replicas of its shard");
+    }
+
+    private String documentation(byte type, String name, String key) {
+        var request = new DescribeConfigsRequestData().setIncludeDocumentation(true);
+        request.resources()
+                .add(new DescribeConfigsRequestData.DescribeConfigsResource()
+                        .setResourceType(type)
+                        .setResourceName(name)
+                        .setConfigurationKeys(List.of(key)));
+        var described = client.ask(request, DescribeConfigsResponseData.class).results();
+        return described.get(0).configs().get(0).documentation();
     }
 
     private Uuid idOf(String name) {

@@ -93,6 +93,13 @@ class FetchAheadTest {
     }
 
     @Test
+    void recordsThatWereReadBeforeAPauseAreNotSent() {
+        beAhead();
+        rig.make(Map.of("partitions", 2L, "paused", true));
+        assertThat(first(rig.fetch(request(next))).records().sizeInBytes()).isZero();
+    }
+
+    @Test
     void recordsThatWereDeletedMeanwhileAreNotSent() {
         beAhead();
         rig.apply(new TruncateCommand(rig.queueId(), next + 3));

@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,17 @@ class FetchCallTest {
     }
 
     @Test
+    void reportsTheRackOfAConsumer() {
+        FetchRig rig = new FetchRig(Map.of());
+        rig.produce(0, 1, 10);
+        rig.fetch(rig.from(0));
+        assertThat(rig.node.ignoredSettings()).isEmpty();
+
+        assertThat(offsets(rig.fetch(rig.from(0).setRackId("eu-1a")), 0)).containsExactly(0L);
+        assertThat(rig.node.ignoredSettings()).containsExactly("client.rack on ");
+    }
+
+    @Test
     void waitsUntilAllShardsTogetherHaveTheMinimum() {
         FetchRig rig = new FetchRig(Map.of("partitions", 2L));
         rig.place(1, 1);
@@ -51,6 +63,32 @@ class FetchCallTest {
         // The shared wait at the other shard stays open for the next fetch.
         rig.node.time.pass(StreamRead.MAX_WAIT_MS);
         assertThat(rig.node.reads.chargedBytes).isZero();
+    }
+
+    @Test
+    void aPausedTopicGivesNoRecordsAndNoErrorUntilItIsResumed() {
+        FetchRig rig = new FetchRig(Map.of("partitions", 2L));
+        List<StreamRead> reads = new ArrayList<>();
+        rig.consumer.send(rig.from(0, 0).setMaxWaitMs(3_000));
+        rig.make(Map.of("partitions", 2L, "paused", true));
+        rig.produce(0, 2, 10);
+        rig.produce(1, 1, 10);
+        rig.node.reads.beforeEach = reads::add;
+        rig.node.time.pass(2_900);
+        assertThat(rig.consumer.hasAnswer()).isFalse();
+        assertThat(reads).hasSizeLessThan(8);
+
+        rig.node.time.pass(200);
+        FetchResponseData paused = rig.answer();
+        assertThat(List.of(error(paused, 0), error(paused, 1))).containsOnly(Errors.NONE);
+        assertThat(first(paused).records().sizeInBytes()).isZero();
+        assertThat(first(paused).highWatermark()).isEqualTo(2);
+        assertThat(rig.list(0, KafkaApi.LIST_OFFSETS.maxVersion).offset()).isZero();
+
+        rig.consumer.send(rig.from(0).setMaxWaitMs(60_000));
+        rig.make(Map.of("partitions", 2L));
+        rig.node.time.pass(20);
+        assertThat(offsets(rig.answer(), 0)).containsExactly(0L, 1L);
     }
 
     @Test

@@ -57,6 +57,18 @@ class RelayedGroupsTest {
     }
 
     @Test
+    void theCoordinatorReportsARetentionOfOffsetsThatExceedsTheDefault() {
+        GroupClient.settle(a);
+        a.link.send(a.commitRequest("t", 1, 5, "").setRetentionTimeMs(86_400_000), 4);
+        assertThat(a.committed()).isEqualTo(Errors.NONE);
+        assertThat(node.ignoredSettings()).isEmpty();
+
+        a.link.send(a.commitRequest("t", 1, 6, "").setRetentionTimeMs(30 * 86_400_000L), 4);
+        assertThat(a.committed()).isEqualTo(Errors.NONE);
+        assertThat(node.ignoredSettings()).containsExactly("offset retention above 7 days on ");
+    }
+
+    @Test
     void membersOfAnyNodeFormOneGroup() {
         GroupClient direct = new GroupClient(rigs.get(1), "g");
         a.link.clientId = "far";

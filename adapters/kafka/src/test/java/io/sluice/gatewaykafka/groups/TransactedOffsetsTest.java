@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.brokers.Brokers;
 import io.sluice.gatewaykafka.brokers.FixedCluster;
 import io.sluice.gatewaykafka.relay.LossyBus;
 import io.sluice.gatewaykafka.wire.KafkaApi;
+import io.sluice.protocol.RabbitArguments;
 import io.sluice.queuegroups.api.CommandType;
 import java.util.Collections;
 import java.util.List;
@@ -70,6 +71,39 @@ class TransactedOffsetsTest {
                 .extracting("committedOffset")
                 .containsExactly(50L);
         assertThat(List.of(member.delete(1), member.offset())).containsExactly(Errors.NONE, -1L);
+    }
+
+    @Test
+    void aStagedOffsetIsRetainedBesideTheCommittedOneUntilItsTransactionEnds() {
+        member.commit(50);
+        stage(70);
+        assertThat(floor()).isEqualTo(51);
+        producer.end(true);
+        assertThat(floor()).isEqualTo(71);
+        stage(5);
+        assertThat(floor()).isEqualTo(6);
+        producer.end(false);
+        assertThat(floor()).isEqualTo(71);
+    }
+
+    @Test
+    void theOptionsOfSubscriptionsAreReportedWhenAnOffsetIsCommittedOrStaged() {
+        node.admin.redefine("kafka/t", Map.of("form", "stream", "maxDeliveries", RabbitArguments.NO_DELIVERY_LIMIT));
+        member.commit(1);
+        assertThat(node.ignoredSettings()).isEmpty();
+
+        node.admin.redefine("kafka/t", Map.of("form", "stream", "maxDeliveries", 3L));
+        member.commit(2);
+        node.admin.redefine("kafka/t", Map.of("form", "stream", "ackTimeoutMs", 60_000L));
+        stage(3);
+        assertThat(node.ignoredSettings())
+                .containsExactly(
+                        "ackTimeoutMs with a consumer group on kafka/t",
+                        "maxDeliveries with a consumer group on kafka/t");
+    }
+
+    private long floor() {
+        return node.neededFloors("kafka/t").get(0).offset();
     }
 
     @Test

@@ -172,6 +172,7 @@ class ProduceHandlerTest extends ProduceFixture {
         send(PLAIN, 1, 2, 3);
         rig.node.release();
         assertThat(outcomes()).containsExactly(0, "POLICY_VIOLATION", 1, 2);
+        assertThat(rig.events()).contains("a batch was refused: storageBytes is used up");
     }
 
     @Test

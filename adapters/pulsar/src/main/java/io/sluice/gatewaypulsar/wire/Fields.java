@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -32,6 +33,7 @@ public final class Fields {
 
     private long numberBits;
     private long spanBits;
+    private boolean hasUnindexed;
 
     private interface Visitor {
         void visit(int field, boolean isSpan, long value);
@@ -52,6 +54,7 @@ public final class Fields {
         to = newTo;
         numberBits = 0;
         spanBits = 0;
+        hasUnindexed = false;
         scan(indexer);
         return this;
     }
@@ -62,6 +65,8 @@ public final class Fields {
             values[field] = value;
             spanBits = isSpan ? spanBits | bit : spanBits & ~bit;
             numberBits = isSpan ? numberBits & ~bit : numberBits | bit;
+        } else {
+            hasUnindexed = true;
         }
     }
 
@@ -109,6 +114,21 @@ public final class Fields {
 
     public boolean has(int field) {
         return ((numberBits | spanBits) >>> field & 1) != 0;
+    }
+
+    /** @param fieldBits has the bit {@code 1L << field} of each field that does not count */
+    public boolean hasOtherThan(long fieldBits) {
+        return hasUnindexed || ((numberBits | spanBits) & ~fieldBits) != 0;
+    }
+
+    /** Passes on the number of each field that is not zero or empty, unless its bit is among the skipped ones. */
+    public void forEachSetField(long skippedBits, IntConsumer action) {
+        scan((field, isSpan, value) -> {
+            boolean isSkipped = field <= MAX_INDEXED && (skippedBits >>> field & 1) != 0;
+            if (!isSkipped && (isSpan ? end(value) > start(value) : value != 0)) {
+                action.accept(field);
+            }
+        });
     }
 
     public long number(int field, long absent) {

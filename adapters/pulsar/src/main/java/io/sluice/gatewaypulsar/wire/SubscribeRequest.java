@@ -1,5 +1,6 @@
 package io.sluice.gatewaypulsar.wire;
 
+import io.sluice.protocol.ConsumerRank;
 import io.sluice.protocol.SubscriptionMode;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param consumerNameHash with the id, it tells a consumer from those of other clients; 0 if it is durable
  * @param creates whether it may create a missing topic
  * @param epoch of the consumer; negative if the client has none
+ * @param rank from the priority level, of which 0 is the highest, and for Failover from the consumer's name
  */
 public record SubscribeRequest(
         String topic,
@@ -19,8 +21,10 @@ public record SubscribeRequest(
         boolean durable,
         Start start,
         boolean creates,
-        long epoch) {
+        long epoch,
+        ConsumerRank rank) {
     private static final int CONSUMER_NAME = 6;
+    private static final int PRIORITY_LEVEL = 7;
     private static final int START_ID = 9;
     private static final int KEY_SHARING = 17;
 
@@ -66,7 +70,15 @@ public record SubscribeRequest(
                 durable,
                 new Start(fields.number(13) == 1, id, fields.number(16)),
                 fields.flag(15, true),
-                fields.number(19, -1));
+                fields.number(19, -1),
+                rank(fields, Type.values()[(int) type]));
+    }
+
+    /** A client gives its consumers of all partitions one name, so the name identifies it in each partition. */
+    private static ConsumerRank rank(Fields fields, Type type) {
+        long nameId = 1 + Integer.toUnsignedLong(fields.text(CONSUMER_NAME).hashCode());
+        int priority = ConsumerRank.nearestPriority(-(long) (int) fields.number(PRIORITY_LEVEL));
+        return new ConsumerRank(priority, type == Type.FAILOVER ? nameId : 0);
     }
 
     /** Returns whether one consumer gets all messages in order, and so may ack cumulatively. */

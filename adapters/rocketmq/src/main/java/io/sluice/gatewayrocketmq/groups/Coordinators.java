@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -20,19 +21,21 @@ public final class Coordinators {
     private static final Logger LOG = LoggerFactory.getLogger(Coordinators.class);
 
     private final Directory directory;
+    private final QueueAdmin admin;
     private final RocketCluster cluster;
 
     /** If a loop is added late and a group changes its loop, the new claim fences the old one. */
     private final List<GroupLoop> loops = new CopyOnWriteArrayList<>();
 
-    public Coordinators(Directory directory, RocketCluster cluster) {
+    public Coordinators(Directory directory, QueueAdmin admin, RocketCluster cluster) {
         this.directory = directory;
+        this.admin = admin;
         this.cluster = cluster;
     }
 
     /** Adds an event loop, which from now on coordinates its share of the groups. */
     public synchronized void addLoop(LoopServices services) {
-        loops.add(new GroupLoop(services, directory, cluster));
+        loops.add(new GroupLoop(services, directory, admin, cluster));
         if (loops.size() == 1) {
             cluster.serve(this::serveRelayed);
         }

@@ -2,12 +2,14 @@ package io.sluice.gatewayrocketmq.groups;
 
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.session.GroupRetention;
 import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -27,6 +29,7 @@ final class GroupLoop {
     final LoopServices services;
 
     private final Directory directory;
+    private final QueueAdmin admin;
     private final RocketCluster cluster;
     private final Map<Key, Slot> slots = new HashMap<>();
     private boolean ticking;
@@ -35,9 +38,10 @@ final class GroupLoop {
 
     private record Slot(GroupSessionState store, Future<LoadedGroup> loaded) {}
 
-    GroupLoop(LoopServices services, Directory directory, RocketCluster cluster) {
+    GroupLoop(LoopServices services, Directory directory, QueueAdmin admin, RocketCluster cluster) {
         this.services = services;
         this.directory = directory;
+        this.admin = admin;
         this.cluster = cluster;
     }
 
@@ -73,7 +77,10 @@ final class GroupLoop {
                 () -> forget(key),
                 GroupLoop::refusal);
         Slot slot = new Slot(
-                store, store.claim().map(done -> new LoadedGroup(store)).onFailure(cause -> store.close()));
+                store,
+                store.claim()
+                        .map(done -> new LoadedGroup(store, new GroupRetention(store, directory, admin)))
+                        .onFailure(cause -> store.close()));
         if (!store.hasEnded()) {
             slots.put(key, slot);
             planTick();

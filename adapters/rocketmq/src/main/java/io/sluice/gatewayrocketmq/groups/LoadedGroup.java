@@ -1,10 +1,12 @@
 package io.sluice.gatewayrocketmq.groups;
 
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.session.GroupRetention;
 import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.ConsumerGroupEntries.Head;
+import io.sluice.queuegroups.api.sessionstate.StoredConsumerGroup;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
@@ -54,6 +56,7 @@ final class LoadedGroup {
     private static final int LEASE_HEAP_BYTES = 400;
 
     private final GroupSessionState store;
+    private final GroupRetention retention;
     private final HeapCharge heap;
     private final Map<String, Member> members = new TreeMap<>();
     private final Map<String, Lock> locks = new HashMap<>();
@@ -93,8 +96,9 @@ final class LoadedGroup {
         }
     }
 
-    LoadedGroup(GroupSessionState store) {
+    LoadedGroup(GroupSessionState store, GroupRetention retention) {
         this.store = store;
+        this.retention = retention;
         this.heap = store.heap().part(0);
         store.stored().entries().forEach((name, value) -> {
             if (name.startsWith(MEMBER_PREFIX)) {
@@ -140,10 +144,7 @@ final class LoadedGroup {
             case MEMBERS -> confirmed(Map.of(), List.copyOf(members.keySet()), members::containsKey);
             case FILTER -> Future.succeededFuture(filter(in.getString(GroupCall.NAME), in.getLong(GroupCall.VERSION)));
             case COMMIT -> commit(in.getJsonObject(GroupCall.OFFSETS));
-            case OFFSET ->
-                store.barrier()
-                        .map(done -> JsonObject.of(
-                                GroupCall.VALUE, store.stored().entries().get(in.getString(GroupCall.NAME))));
+            case OFFSET -> offset(in.getString(GroupCall.NAME));
             case LOCK -> lock(client, GroupCall.names(in));
             case UNLOCK -> unlock(client, GroupCall.names(in));
             case HAS_LOCKS -> write(Map.of(), JsonObject.of(GroupCall.VALUE, !locks.isEmpty()));
@@ -256,16 +257,26 @@ final class LoadedGroup {
                 .orElseGet(JsonObject::new);
     }
 
+    /** A member asks for its offset before it pulls, so the group subscribes to the stream then. */
+    private Future<JsonObject> offset(String name) {
+        return retention
+                .subscribe(members.isEmpty() ? List.of() : List.of(StoredConsumerGroup.queueOf(name)))
+                .compose(subscribed -> store.barrier())
+                .map(done ->
+                        JsonObject.of(GroupCall.VALUE, store.stored().entries().get(name)));
+    }
+
     /** Clients commit all their offsets every five seconds. Those that have not moved are not logged. */
     private Future<JsonObject> commit(JsonObject offsets) {
         Map<String, String> changes = new HashMap<>();
+        List<CommittedOffset> changed = new ArrayList<>();
         for (String name : offsets.fieldNames()) {
             String value = offsets.getString(name);
+            CommittedOffset fresh = CommittedOffset.of(name, value);
             String old = store.stored().entries().get(name);
-            if (store.isBusy()
-                    || old == null
-                    || !isSame(CommittedOffset.of(name, old), CommittedOffset.of(name, value))) {
+            if (store.isBusy() || old == null || !isSame(CommittedOffset.of(name, old), fresh)) {
                 changes.put(name, value);
+                changed.add(fresh);
             }
         }
         if (changes.isEmpty()) {
@@ -273,7 +284,7 @@ final class LoadedGroup {
         } else if (store.stored().head() == null) {
             changes.putAll(headChange());
         }
-        return write(changes, new JsonObject());
+        return retention.commit(changed, () -> write(changes, new JsonObject()));
     }
 
     /** An offset is written again after a day, since a group without members expires unless it changes. */

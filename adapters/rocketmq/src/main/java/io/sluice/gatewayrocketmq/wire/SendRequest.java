@@ -23,6 +23,21 @@ public record SendRequest(Command command) {
         return command.code() == RequestCode.SEND_MESSAGE ? word : letter;
     }
 
+    /** Returns whether the name is one of the letters that stand for the fields of a send. */
+    public static boolean isShortName(String name) {
+        return name.length() == 1 && name.charAt(0) >= 'a' && name.charAt(0) <= 'n';
+    }
+
+    /** Returns the topic whose configuration a new topic is to copy. */
+    public String templateTopic(String absent) {
+        return command.text(name("defaultTopic", "c"), absent);
+    }
+
+    /** Returns the number as text, since a malformed one does not fail the send. */
+    public String queuesOfNewTopic(String absent) {
+        return command.text(name("defaultTopicQueueNums", "d"), absent);
+    }
+
     public String topic() {
         return command.text(name("topic", "b"));
     }

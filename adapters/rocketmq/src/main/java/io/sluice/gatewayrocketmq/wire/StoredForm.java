@@ -100,6 +100,17 @@ public final class StoredForm {
                         body);
     }
 
+    /** Returns the topic in which a retried message was first published, or an empty string. */
+    public static String retryTopic(ByteBuffer messages, int at) {
+        ByteBuffer origin = originOf(messages, at);
+        if (origin == null) {
+            return "";
+        }
+        origin.position(HOST_AT + origin.get(HOST_AT - 1));
+        return MessageProperties.parse(StandardCharsets.UTF_8.decode(origin).toString())
+                .getOrDefault(MessageProperties.RETRY_TOPIC, "");
+    }
+
     private static @Nullable ByteBuffer originOf(ByteBuffer messages, int at) {
         OriginSection section = MessageReader.origin(messages, at);
         if (section == null || section.protocol() != OriginSection.ROCKETMQ || section.metadata().length < HOST_AT) {

@@ -1,6 +1,7 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.session.GroupRetention;
 import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gatewaykafka.groups.epochs.BeatOutcome;
 import io.sluice.gatewaykafka.groups.epochs.EpochMembership;
@@ -19,6 +20,7 @@ import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.PresenceState;
 import io.sluice.queuegroups.api.sessionstate.StoredConsumerGroup;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
@@ -35,6 +37,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +65,7 @@ public final class CoordinatedGroup {
     private final KafkaNode node;
     private final GroupSessionState sessionState;
     private final TransactedOffsets transacted;
+    private final GroupRetention retention;
     private final StoredConsumerGroup stored;
     private final MemberStore store = new MemberStore();
     private final EpochSurroundings surroundings;
@@ -84,6 +88,7 @@ public final class CoordinatedGroup {
         this.node = node;
         this.sessionState = sessionState;
         this.transacted = new TransactedOffsets(key, sessionState);
+        this.retention = new GroupRetention(sessionState, node.directory(), node.admin());
         this.stored = sessionState.stored();
         this.surroundings = new EpochSurroundings(key, node, sessionState, store::reserve);
         this.protocols = new ProtocolSwitch(store, surroundings, stored);
@@ -159,7 +164,7 @@ public final class CoordinatedGroup {
         if (error != KafkaError.NONE) {
             return GroupRefusal.of(error);
         }
-        return changesFor(offsets).compose(sessionState::write);
+        return changesFor(offsets).compose(changes -> retention.commit(offsets, () -> sessionState.write(changes)));
     }
 
     /**
@@ -180,7 +185,8 @@ public final class CoordinatedGroup {
         KafkaError error = anonymous ? KafkaError.NONE : admit(who, generation, offsets);
         return switch (error) {
             case NONE, REBALANCE_IN_PROGRESS ->
-                changesFor(offsets).compose(changes -> transacted.stage(name, writer, changes));
+                changesFor(offsets)
+                        .compose(changes -> retention.commit(offsets, () -> transacted.stage(name, writer, changes)));
             case GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH, FENCED_MEMBER_EPOCH ->
                 GroupRefusal.of(KafkaError.ILLEGAL_GENERATION);
             default -> GroupRefusal.of(error);
@@ -232,6 +238,21 @@ public final class CoordinatedGroup {
     }
 
     /**
+     * Makes those of the topics to which the members subscribe retain their records, if they have {@code keepUnacked}.
+     * A consumer asks for its offsets before it reads.
+     */
+    public Future<Void> retain(List<String> topics) {
+        Set<String> lacking = topics.stream()
+                .filter(topic -> retention.lacksSubscription(MappedNames.queue(topic)))
+                .collect(Collectors.toSet());
+        Set<String> subscribed = lacking.isEmpty() ? null : members().subscribedAmong(lacking);
+        return subscribed == null
+                ? Future.succeededFuture()
+                : retention.subscribe(
+                        subscribed.stream().map(MappedNames::queue).toList());
+    }
+
+    /**
      * Returns the changes that remove the offsets of deleted topics. Such offsets stay until their space is needed,
      * since a topic may be undeleted.
      */
@@ -278,6 +299,7 @@ public final class CoordinatedGroup {
         namesByTopic.forEach((topic, names) -> {
             if (!subscribed.contains(topic)) {
                 names.forEach(name -> removal.put(name, ""));
+                removal.putAll(stored.unsubscribing(MappedNames.queue(topic)));
             }
         });
         return sessionState.write(removal).map(subscribed);
