@@ -33,9 +33,8 @@ final class BridgeConnection extends SocketAdapterClient {
     private static final int DRAIN_STEP_MS = 100;
     private static final int DRAIN_STEPS = 300;
 
-    private static final LinkTraits TRAITS = LinkTraits.of(EventBusProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
-            .withHeap(2_000, 700, 0)
-            .withUsualPrefetch(256);
+    private static final LinkTraits TRAITS =
+            LinkTraits.of(EventBusProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY).withHeap(2_000, 700, 0);
 
     final BridgeLoop loop;
     final BridgeTransport transport;

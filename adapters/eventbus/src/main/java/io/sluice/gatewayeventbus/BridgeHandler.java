@@ -75,8 +75,16 @@ final class BridgeHandler {
             }
         }
         attempted = Objects.requireNonNull(lacking(settings));
-        return core.subscribe(
-                queue.toString(), attempted, options.prefetchFor(settings, client.core.firstPrefetch()), 0);
+        int usual = client.core.firstPrefetch(HandlerOptions.USUAL_PREFETCH);
+        return core.subscribe(queue.toString(), attempted, options.prefetchFor(settings, usual), 0);
+    }
+
+    /** Reports the headers of its {@code register} that have no effect. */
+    void reportIgnored(BridgeFrame register) {
+        if (!consumers.isEmpty()) {
+            FrameSettings.ofRegister(register, options, form)
+                    .forEach(setting -> client.core.reportIgnored(setting, queue.toString()));
+        }
     }
 
     private QueueOptions settings() {

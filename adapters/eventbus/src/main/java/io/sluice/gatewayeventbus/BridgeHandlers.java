@@ -27,7 +27,7 @@ final class BridgeHandlers {
         }
         BridgeHandler handler = new BridgeHandler(client, address, options);
         byAddress.put(address, handler);
-        client.inOrder(handler::open);
+        client.inOrder(() -> handler.open().onSuccess(opened -> handler.reportIgnored(frame)));
     }
 
     void unregister(String address) {

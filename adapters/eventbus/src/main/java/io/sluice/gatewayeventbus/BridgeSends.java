@@ -3,10 +3,12 @@ package io.sluice.gatewayeventbus;
 import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Publish;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code send} and {@code publish}: as a message for a queue, or as a reply. */
@@ -56,6 +58,7 @@ final class BridgeSends {
     }
 
     private void publish(BridgeFrame frame, QueueAddress queue, boolean send, Outcome outcome) {
+        outcome.ignored = FrameSettings.ofMessage(frame, send, outcome.confirms);
         if (send && BridgeAddress.mayBeTopic(queue, client.core.tenant())) {
             frame.headers.put(BridgeMessage.SEND_HEADER, "true");
         }
@@ -113,6 +116,9 @@ final class BridgeSends {
         final long request;
         final boolean confirms;
 
+        /** The settings without effect of a message for a queue. They are reported once it is stored. */
+        List<IgnoredSetting> ignored = List.of();
+
         Outcome(String address, long request, boolean confirms) {
             this.address = address;
             this.request = request;
@@ -121,6 +127,10 @@ final class BridgeSends {
 
         @Override
         public void answered(@Nullable Refusal refusal) {
+            if (refusal == null && !ignored.isEmpty()) {
+                String queue = BridgeAddress.queueOf(address).toString();
+                ignored.forEach(setting -> client.core.reportIgnored(setting, queue));
+            }
             if (refusal != null) {
                 fail(BridgeFailure.ofSend(address, refusal));
             } else if (confirms) {

@@ -80,14 +80,29 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
         conclude(tag, done ? TagOutcome.ACK : TagOutcome.REQUEUE, RequeueReason.NONE, done ? 0 : Nack.QUEUE_BACKOFF);
     }
 
+    /** Lets the consumer recover after a reply to a message that has timed out. The ack has no other effect. */
+    void repliedLate(long tag) {
+        timer.settled(tag, tag);
+        source.settle(TagOutcome.ACK, /* delayMs= */ 0, tag, tag);
+    }
+
     private void expired(long tag) {
         RequeueReason reason = timer.requeueReason();
-        long graceMs = timer.isSilent() ? 0 : (long) AckTimer.GRACE_TIMEOUTS * handler.options.timeoutMs();
+        boolean again = timer.isSilent();
+        long graceMs = again ? 0 : (long) AckTimer.GRACE_TIMEOUTS * handler.options.timeoutMs();
         timer.beginGrace(false);
-        client.parts().owed().forget(Objects.requireNonNull(unackedAddresses.get(tag)));
-        conclude(tag, TagOutcome.REQUEUE, reason, 0);
+        requeueLate(tag, reason);
+        // A second timeout requeues all messages. If they expired one by one, each would stop the handler again.
+        while (again && !unackedAddresses.isEmpty() && source.isTimedOut()) {
+            requeueLate(unackedAddresses.firstKey(), reason);
+        }
         // The timer of the queue's ackTimeoutMs takes that requeue for a sign of life.
-        source.grantGrace(graceMs);
+        source.timedOut(handler.options.timeoutMs(), graceMs);
+    }
+
+    private void requeueLate(long tag, RequeueReason reason) {
+        client.parts().owed().expire(Objects.requireNonNull(unackedAddresses.get(tag)));
+        conclude(tag, TagOutcome.REQUEUE, reason, 0);
     }
 
     private void timeOldest() {

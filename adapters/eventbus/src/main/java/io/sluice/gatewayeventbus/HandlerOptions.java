@@ -1,6 +1,7 @@
 package io.sluice.gatewayeventbus;
 
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.protocol.ConsumerRank;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Names;
@@ -16,12 +17,17 @@ import java.util.List;
  * @param timeoutMs for that reply
  * @param prefetch unacked messages; 0 leaves that to the node
  * @param subscription durable, of a topic or stream; empty for none
+ * @param priority of its consumers among those of other handlers
  */
-record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscription) {
+record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscription, int priority) {
     static final int MAX_PREFETCH = 1_000;
+    static final int USUAL_PREFETCH = 256;
 
     /** Few, since a handler that hangs gives them up only one timeout after the other. */
     private static final int USUAL_ACK_PREFETCH = 16;
+
+    /** Clients add their default headers to each frame, and {@code priority} may be one for their messages. */
+    static final String PRIORITY = "consumerPriority";
 
     private static final String SENDS_NAME = "eventbus-send";
 
@@ -49,10 +55,16 @@ record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscrip
                     ErrorCode.BAD_FRAME,
                     "the subscription " + SENDS_NAME + " is the bridge's own: choose another name");
         }
-        return acks
-                ? new HandlerOptions(
-                        true, frame.takeTimeoutMs(), frame.takeNumber("prefetch", 0, MAX_PREFETCH), subscription)
-                : new HandlerOptions(/* acks= */ false, /* timeoutMs= */ 0, /* prefetch= */ 0, subscription);
+        int timeoutMs = acks ? frame.takeTimeoutMs() : 0;
+        int prefetch = acks ? frame.takeNumber("prefetch", 0, MAX_PREFETCH) : 0;
+        return new HandlerOptions(acks, timeoutMs, prefetch, subscription, takePriority(frame));
+    }
+
+    /** A header with another value than a whole number stays in the frame, like any that is no option. */
+    private static int takePriority(BridgeFrame frame) {
+        return frame.headers.getOrDefault(PRIORITY, "").matches("-?[0-9]{1,18}")
+                ? ConsumerRank.nearestPriority(Long.parseLong(frame.headers.remove(PRIORITY)))
+                : 0;
     }
 
     /**
@@ -78,6 +90,10 @@ record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscrip
 
     /** One for each consumer that the handler needs. */
     List<SubscriptionSpec> subscriptions(QueueOptions queue) {
+        return unranked(queue).stream().map(spec -> spec.withPriority(priority)).toList();
+    }
+
+    private List<SubscriptionSpec> unranked(QueueOptions queue) {
         GroupForm form = queue.get(QueueOption.FORM);
         if (form == GroupForm.WORK) {
             return List.of(SubscriptionSpec.NONE);

@@ -16,6 +16,8 @@ final class OwedReplies {
     /** Of requests that need no ack. A handler may never reply, so the oldest address makes room. */
     static final int MAX_UNANSWERED = 10_000;
 
+    private static final int MAX_LATE = 64;
+
     /** How long the replies to a stopped consumer still ack. Programs often unregister first. */
     private static final int GRACE_MS = 2_000;
 
@@ -26,6 +28,9 @@ final class OwedReplies {
     private final ExpiringTable<String, Owed> unanswered;
     /** Their {@link HandlerConsumer} times them. */
     private final Map<String, Owed> unacked = new HashMap<>(0);
+
+    /** The addresses of the latest messages that have timed out. A reply shows that their consumer works again. */
+    private final ExpiringTable<String, Owed> late;
 
     private final HeapCharge unackedHeap;
     private final ExpiringTable<HandlerConsumer, HandlerConsumer> inGrace;
@@ -49,6 +54,7 @@ final class OwedReplies {
     OwedReplies(BridgeConnection client) {
         this.client = client;
         this.unanswered = new ExpiringTable<>(client.clock, client.core.heap(), (address, owed) -> {});
+        this.late = new ExpiringTable<>(client.clock, client.core.heap(), (address, owed) -> {});
         this.unackedHeap = client.core.unackedHeap();
         this.inGrace = new ExpiringTable<>(client.clock, client.core.heap(), (consumer, same) -> consumer.close());
         this.prefix = BridgeMessage.REPLY_PREFIX
@@ -95,17 +101,34 @@ final class OwedReplies {
         inGrace.remove(consumer);
     }
 
-    /** @throws BridgeFailure if the address is not open */
+    /** @throws BridgeFailure if the address is not open. A late reply then still lets its consumer recover */
     Owed find(String address) {
         Owed owed = unacked.get(address);
         owed = owed == null ? unanswered.get(address) : owed;
         if (owed == null) {
+            Owed expired = late.get(address);
+            if (expired != null && expired.consumer != null) {
+                late.remove(address);
+                expired.consumer.repliedLate(expired.tag);
+            }
             throw BridgeFailure.noHandlers(
                     address,
                     "this reply address was used, has expired, or belongs to another connection. An unacked message is"
                             + " delivered again. Reply once, and within the timeout of the handler");
         }
         return owed;
+    }
+
+    /** Closes the address of a message that has timed out. */
+    void expire(String address) {
+        Owed owed = unacked.get(address);
+        forget(address);
+        if (owed != null) {
+            if (late.size() >= MAX_LATE) {
+                late.removeFirst();
+            }
+            late.put(address, owed, BridgeFrame.MAX_TIMEOUT_MS, owed.bytes());
+        }
     }
 
     /** The address is used up, or its message has returned to its queue. */
@@ -119,6 +142,7 @@ final class OwedReplies {
 
     void clear() {
         unanswered.clear();
+        late.clear();
         List.copyOf(unacked.keySet()).forEach(this::forget);
         inGrace.clear();
     }

@@ -99,6 +99,15 @@ final class BridgeConnectionTest {
     }
 
     @Test
+    void handlerWithTheHigherPriorityGetsTheMessages() {
+        RigBridgeClient backup = client().register("work", "'headers':{'consumerPriority':'-1'}");
+        RigBridgeClient primary = client().register("work");
+        client().send("work", "'body':1").send("work", "'body':2");
+        assertThat(primary.bodies()).containsExactly(1, 2);
+        assertThat(backup.all()).isEmpty();
+    }
+
+    @Test
     void permissionsOfTheKeyDecide() {
         RigBridgeClient reader = RigBridgeClient.of(rig, "acme", "key-of-acme-reader");
         assertThat(reader.send("work").error()).startsWith("access_denied");

@@ -277,11 +277,37 @@ final class BridgeMessagesTest {
         JsonObject job = handler.one();
         rig.time.pass(29_000);
         assertThat(handler.all()).isEmpty();
-        rig.time.pass(1_100);
-        assertThat(handler.one().getJsonObject("headers").getString("delivery-count"))
-                .isEqualTo("2");
-        assertThat(handler.reply(job).error()).contains("has expired");
+        rig.time.pass(60_000);
+        assertThat(handler.all()).as("the handler has timed out").isEmpty();
+        List<JsonObject> frames = handler.reply(job).all();
+        assertThat(frames).hasSize(2).anyMatch(frame -> frame.encode().contains("has expired"));
+        assertThat(frames).anyMatch(frame -> frame.encode().contains("\"delivery-count\":\"2\""));
         assertThat(stored()).isEqualTo(1);
+    }
+
+    @Test
+    void aHandlerThatForgetsAReplyIsTriedAgainAfterFiveTimeouts() {
+        RigBridgeClient handler = client().register(JOBS, ACK).send(JOBS);
+        handler.one();
+        rig.time.pass(179_000);
+        assertThat(handler.all()).isEmpty();
+        rig.time.pass(2_000);
+        assertThat(handler.reply(handler.one()).all()).isEmpty();
+        assertThat(stored()).isZero();
+    }
+
+    @Test
+    void repliesThatAHandlerOnceForgotDoNotStopItAgainAfterItsRecovery() {
+        RigBridgeClient handler = client().register(JOBS, ACK).send(JOBS).send(JOBS);
+        JsonObject late = handler.send(JOBS).all().get(0);
+        rig.time.pass(182_000);
+        handler.all();
+        handler.reply(late).all().stream()
+                .filter(frame -> frame.containsKey("replyAddress"))
+                .forEach(handler::reply);
+        rig.time.pass(40_000);
+        assertThat(stored()).isZero();
+        assertThat(handler.send(JOBS).all()).hasSize(1);
     }
 
     @Test
@@ -344,10 +370,11 @@ final class BridgeMessagesTest {
         client().send(JOBS, "'body':1").send(JOBS, "'body':2");
         List<JsonObject> jobs = handler.all();
         rig.passEverywhere(12_000);
-        JsonObject retry = handler.one();
+        assertThat(handler.all()).isEmpty();
+        JsonObject retry = handler.reply(jobs.get(1)).one();
         assertThat(retry.getInteger("body")).isEqualTo(1);
         assertThat(handler.reply(jobs.get(0)).error()).contains("has expired");
-        assertThat(handler.reply(jobs.get(1)).reply(retry).all()).isEmpty();
+        assertThat(handler.reply(retry).all()).isEmpty();
         assertThat(stored()).isZero();
     }
 

@@ -45,14 +45,14 @@ final class DeliverySource {
         int max = outbound.maxPrefetch(this);
         String queue = (filter == null ? TopicRules.QUEUE : filter.queue).toString();
         return context.gateway()
-                .subscribe(queue, spec, Math.min(context.link().core.firstPrefetch(), max), PREFETCH_BYTES)
+                .subscribe(queue, spec, context.link().core.firstPrefetch(max), PREFETCH_BYTES)
                 .map(opened -> {
                     consumer = opened;
                     opened.listen(run -> outbound.add(this, run), end -> closed(context, end));
                     if (context.link().hasHungUp()) {
                         opened.stop();
                     } else {
-                        opened.growPrefetch(max);
+                        opened.limitPrefetch(max);
                     }
                     if (!isOwn() && !keepsPlace) {
                         opened.failUnsettledAtEnd();

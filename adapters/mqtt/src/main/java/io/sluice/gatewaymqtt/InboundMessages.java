@@ -73,6 +73,7 @@ final class InboundMessages {
         ReasonCode code;
 
         String text = "";
+        PacketSettings settings = PacketSettings.NONE;
 
         Incoming(int qos, int packetId) {
             this.qos = qos;
@@ -82,7 +83,7 @@ final class InboundMessages {
         @Override
         public void answered(@Nullable Refusal refusal) {
             if (refusal == null) {
-                end(ReasonCode.SUCCESS, "");
+                end(ReasonCode.SUCCESS, settings.report(context.link()));
             } else {
                 end(ReasonCode.of(refusal.code, ReasonCode.BAD_TOPIC), refusal.reason);
             }
@@ -209,6 +210,8 @@ final class InboundMessages {
                     ReasonCode.TOO_LARGE,
                     "the message takes " + message.remaining() + " bytes; the maximum is " + maxBytes);
         }
+        incoming.settings =
+                PacketSettings.ofPublish(topic, queue, packet.fixedHeader().isRetain());
         if (incoming.qos == 2) {
             note(incoming.packetId, true);
         }
@@ -249,13 +252,16 @@ final class InboundMessages {
         if (incoming.qos == 0 && (code == ReasonCode.SUCCESS || code.isRefusal())) {
             return;
         }
-        if (code == ReasonCode.SUCCESS) {
+        if (code == ReasonCode.SUCCESS
+                && (incoming.text.isEmpty() || !context.writer().isV5())) {
             context.writer().reply(type, incoming.packetId);
+        } else if (code == ReasonCode.SUCCESS) {
+            context.writer().reply(type, incoming.packetId, code, incoming.text);
         } else if (code.isRefusal() && context.writer().isV5()) {
             if (incoming.qos == 2) {
                 note(incoming.packetId, false);
             }
-            context.writer().reject(type, incoming.packetId, code, incoming.text);
+            context.writer().reply(type, incoming.packetId, code, incoming.text);
         } else {
             context.link().fail(code, incoming.text);
         }

@@ -61,8 +61,7 @@ final class MqttLink extends SocketAdapterClient {
 
     private static LinkTraits traits(String link) {
         return LinkTraits.of(link, Trait.CLOSES_WHEN_SENT_AWAY, Trait.CHECKS_TOPICS)
-                .withHeap(1_200, 450, 0)
-                .withUsualPrefetch(SessionFilters.USUAL_PREFETCH);
+                .withHeap(1_200, 450, 0);
     }
 
     @Override
@@ -174,7 +173,8 @@ final class MqttLink extends SocketAdapterClient {
             PacketProperties.set(properties, MqttProperties.ASSIGNED_CLIENT_IDENTIFIER, asked.clientId());
         }
         accepted = true;
-        writer.accept(sessionPresent, properties);
+        writer.accept(
+                sessionPresent, properties, PacketSettings.ofWill(asked.will()).report(this));
         if (isBehind()) {
             holdBackNewer();
         }

@@ -56,13 +56,13 @@ final class MqttSession {
         switch (type) {
             case PUBLISH -> inbound.publish((MqttPublishMessage) packet);
             case PUBREL -> inbound.release(packetId(packet));
-            case PUBACK -> outbound.acknowledged(packetId(packet));
-            case PUBREC ->
-                exact.received(
-                        packetId(packet),
-                        packet.variableHeader() instanceof MqttPubReplyMessageVariableHeader reply
-                                && reply.reasonCode() < 0,
-                        outbound::pump);
+            case PUBACK -> {
+                if (isFailure(packet)) {
+                    PacketSettings.FAILED_ACK.report(context.link());
+                }
+                outbound.acknowledged(packetId(packet));
+            }
+            case PUBREC -> exact.received(packetId(packet), isFailure(packet), outbound::pump);
             case PUBCOMP -> {
                 exact.completed(packetId(packet));
                 outbound.pump();
@@ -81,6 +81,10 @@ final class MqttSession {
             case DISCONNECT -> disconnect((MqttReasonCodeAndPropertiesVariableHeader) packet.variableHeader());
             default -> throw new PacketRefused(ReasonCode.PROTOCOL_ERROR, "a client must not send " + type + " here");
         }
+    }
+
+    private static boolean isFailure(MqttMessage packet) {
+        return packet.variableHeader() instanceof MqttPubReplyMessageVariableHeader reply && reply.reasonCode() < 0;
     }
 
     private static int packetId(MqttMessage packet) {

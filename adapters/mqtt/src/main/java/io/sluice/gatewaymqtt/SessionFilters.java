@@ -32,8 +32,6 @@ import java.util.function.Function;
  * as that is made, and leaves together with it.
  */
 final class SessionFilters {
-    static final int USUAL_PREFETCH = 10;
-
     private static final int MAX_IN_PACKET = 20_000;
 
     /** So many filters of a packet are under way at a time. */
@@ -149,7 +147,22 @@ final class SessionFilters {
                                 wanted.stream()
                                         .mapToInt(each -> Objects.requireNonNull(codes.get(each.topicFilter())))
                                         .toArray(),
-                                refusal));
+                                reportIgnored(packet, codes)));
+    }
+
+    /** Reports the granted filters' settings without effect. Returns the reason for a refusal, or else a warning. */
+    private String reportIgnored(MqttSubscribeMessage packet, Map<String, Integer> codes) {
+        MqttProperties properties = packet.idAndPropertiesVariableHeader().properties();
+        String text = refusal;
+        for (MqttTopicSubscription each : packet.payload().topicSubscriptions()) {
+            SessionFilter filter = table.get(each.topicFilter());
+            if (filter != null && Objects.requireNonNull(codes.get(filter.text)) < ReasonCode.UNSPECIFIED.wire()) {
+                String warning = PacketSettings.ofFilter(context, filter, each.option(), properties)
+                        .report(context.link());
+                text = text.isEmpty() ? warning : text;
+            }
+        }
+        return text;
     }
 
     private Future<Integer> subscribe(

@@ -14,6 +14,7 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubAckMessage;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.Reservations;
@@ -239,6 +240,70 @@ final class MqttLinkTest {
         rig.release();
         assertThat(rig.jobs().ready()).isOne();
         assertThat(rig.loop.connectionCount()).isZero();
+    }
+
+    @Test
+    void warnsOfAPublishWithASettingWithoutEffect() {
+        logIn();
+        fill("$SYS/news");
+        assertThat(rig.ignoredSettings()).isEmpty();
+        fill("$delay/1/news");
+
+        publish("$delayed/10/news", MqttQoS.AT_LEAST_ONCE, 4);
+        MqttPubReplyMessageVariableHeader reply =
+                (MqttPubReplyMessageVariableHeader) next(MqttMessageType.PUBACK).variableHeader();
+        assertThat(reply.reasonCode()).isZero();
+        assertThat(reason(reply.properties())).contains("'$delayed/*' has no effect");
+        send(MqttMessageBuilders.publish()
+                .topicName(JOBS)
+                .qos(MqttQoS.AT_MOST_ONCE)
+                .retained(true)
+                .payload(Unpooled.EMPTY_BUFFER)
+                .build());
+        assertThat(rig.ignoredSettings())
+                .containsExactly(
+                        "$delay/* on mqtt/topics", "$delayed/* on mqtt/topics", "Retain with $queue/ on amqp/jobs");
+    }
+
+    @Test
+    void warnsOfAFilterWithoutEffectAndReportsAFailedAck() {
+        logIn();
+        fill(JOBS);
+        send(MqttMessageBuilders.subscribe()
+                .messageId(9)
+                .addSubscription(MqttQoS.AT_LEAST_ONCE, "$share/all/$SYS/#")
+                .addSubscription(MqttQoS.AT_LEAST_ONCE, "$SHARE/all/news")
+                .addSubscription(MqttQoS.AT_LEAST_ONCE, JOBS)
+                .build());
+        MqttSubAckMessage suback = (MqttSubAckMessage) next(MqttMessageType.SUBACK);
+        assertThat(suback.payload().reasonCodes()).containsExactly(1, 1, 1);
+        assertThat(reason(suback.idAndPropertiesVariableHeader().properties())).contains("'$SYS/*' has no effect");
+        send(MqttMessageBuilders.pubAck()
+                .packetId(delivered(1))
+                .reasonCode((byte) 0x80)
+                .build());
+        assertThat(rig.ignoredSettings())
+                .containsExactly("$SHARE/* on mqtt/topics", "$SYS/* on mqtt/topics", "failure code in PUBACK on ");
+    }
+
+    @Test
+    void warnsOfAWillWithAPrefixWithoutEffect() {
+        send(MqttMessageBuilders.connect()
+                .protocolVersion(MqttVersion.MQTT_5)
+                .clientId("")
+                .username("acme")
+                .password(AdapterRig.KEY.getBytes(UTF_8))
+                .willFlag(true)
+                .willTopic("$delayed/10/gone")
+                .willMessage(new byte[1])
+                .build());
+        MqttConnAckMessage connack = (MqttConnAckMessage) next(MqttMessageType.CONNACK);
+        assertThat(connack.variableHeader().connectReturnCode()).isEqualTo(MqttConnectReturnCode.CONNECTION_ACCEPTED);
+        assertThat(reason(connack.variableHeader().properties())).contains("'$delayed/*' has no effect");
+    }
+
+    private static String reason(MqttProperties properties) {
+        return (String) properties.getProperty(MqttProperties.REASON_STRING).value();
     }
 
     /** With a Receive Maximum of 1. */

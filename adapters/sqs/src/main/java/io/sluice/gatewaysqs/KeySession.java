@@ -11,6 +11,7 @@ import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.Fault.Code;
+import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.api.Credential;
@@ -97,6 +98,10 @@ final class KeySession implements AdapterClient {
     /** Counts a message that the adapter has rejected by itself. */
     void countRejected(ErrorCode code) {
         gateway.core.countRejected(code, 1);
+    }
+
+    void reportIgnored(IgnoredSetting setting, String queue) {
+        gateway.core.reportIgnored(setting, queue);
     }
 
     /** The caller of a send has hung up. */

@@ -91,6 +91,7 @@ final class QueueSetup {
 
     private static Map<String, String> attributes(SqsRequest request, Found queue) {
         Map<String, String> present = new LinkedHashMap<>(request.attributes().read(queue.address(), queue.view()));
+        request.encryption().correct(present, queue.view());
         present.put("QueueArn", request.names().arn(request.region(), queue.address()));
         Map<String, String> labels = queue.view().labels();
         present.put("CreatedTimestamp", labels.getOrDefault(QueueActions.CREATED, "0"));

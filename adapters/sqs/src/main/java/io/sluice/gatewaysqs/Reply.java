@@ -42,6 +42,7 @@ final class Reply {
     private final LinkMeters meters;
     private final Runnable abort;
     private final LongSupplier progress;
+    private Runnable succeeded = () -> {};
 
     Reply(
             HttpServerResponse response,
@@ -74,6 +75,7 @@ final class Reply {
      * @param whenLost called if the client is gone before it has all of the answer
      */
     void answer(Action action, JsonObject result, LongConsumer unsent, Runnable whenLost) {
+        succeeded.run();
         if (isOpen()) {
             String id = requestId();
             Buffer body = protocol.answer(action, result, id);
@@ -137,6 +139,11 @@ final class Reply {
 
     boolean isOpen() {
         return !response.ended() && !response.closed();
+    }
+
+    /** @param task called on the event loop when the request has succeeded, before its response is sent */
+    void whenSucceeded(Runnable task) {
+        succeeded = task;
     }
 
     /** @param task called if the client goes before it has an answer */

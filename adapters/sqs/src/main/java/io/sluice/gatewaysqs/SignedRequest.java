@@ -3,6 +3,7 @@ package io.sluice.gatewaysqs;
 import io.sluice.gateway.spi.RequestReceiver;
 import io.sluice.gatewaysqs.message.MessageToSend;
 import io.sluice.gatewaysqs.queue.QueueNames;
+import io.sluice.gatewaysqs.queue.ShownEncryption;
 import io.sluice.gatewaysqs.signature.SignedHead;
 import io.sluice.gatewaysqs.wire.Call;
 import io.sluice.gatewaysqs.wire.Checked;
@@ -86,7 +87,7 @@ final class SignedRequest implements RequestReceiver {
             reply.refuse(new Fault(Code.ACCESS_DENIED, "The tenant was deleted."));
             return;
         }
-        loop.serve(new SqsRequest(
+        SqsRequest signed = new SqsRequest(
                 read.get().action(),
                 new Parameters(read.get().parameters()),
                 reply,
@@ -98,7 +99,10 @@ final class SignedRequest implements RequestReceiver {
                 new QueueNames(tenant.account(), key.group(), tenant.groups().keySet()),
                 head.region(),
                 base(),
-                traceHeader()));
+                new ShownEncryption(loop.encrypts.getAsBoolean(), request.getHeader("User-Agent")),
+                traceHeader());
+        IgnoredParameters.reportOnSuccess(signed, read.get().parameters());
+        loop.serve(signed);
     }
 
     /** Tracing agents add it to requests without the client's doing, so a wrong one is not the client's fault. */

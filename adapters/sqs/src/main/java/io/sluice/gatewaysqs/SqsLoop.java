@@ -18,6 +18,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class SqsLoop implements LoopProtocol {
     final Directory directory;
     final LinkMeters meters;
     final String publicUrl;
+    final BooleanSupplier encrypts;
     private final LongSupplier nowMs;
     private final Sending sending;
     private final QueueActions queues;
@@ -40,22 +42,18 @@ final class SqsLoop implements LoopProtocol {
 
     private boolean checking;
 
-    SqsLoop(
-            LoopServices services,
-            Directory directory,
-            QueueAdmin admin,
-            LongSupplier nowMs,
-            SequenceNumbers sequences,
-            String publicUrl) {
+    SqsLoop(LoopServices services, SqsProtocol protocol) {
+        QueueAdmin admin = protocol.admin;
         this.services = services;
-        this.directory = directory;
-        this.nowMs = nowMs;
+        this.directory = protocol.directory;
+        this.nowMs = protocol.nowMs;
         this.meters = services.meters("sqs");
-        this.sending = new Sending(sequences);
+        this.sending = new Sending(protocol.sequences);
         this.queues = new QueueActions(directory, admin, nowMs);
         this.setup = new QueueSetup(admin, queues);
         this.moves = new MoveTasks(admin);
-        this.publicUrl = publicUrl;
+        this.publicUrl = protocol.publicUrl;
+        this.encrypts = protocol.encrypts;
     }
 
     @Override

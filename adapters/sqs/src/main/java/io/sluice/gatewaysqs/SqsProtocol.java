@@ -10,6 +10,7 @@ import io.sluice.tenantmanager.api.QueueAdmin;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,17 +21,21 @@ public final class SqsProtocol implements GatewayProtocol {
     /** Python escapes every character that is not ASCII, so a message of 1 MiB may take three times that. */
     private static final int MAX_BODY_BYTES = 4 << 20;
 
-    private final Directory directory;
-    private final QueueAdmin admin;
-    private final LongSupplier nowMs;
-    private final SequenceNumbers sequences;
-    private final String publicUrl;
+    final Directory directory;
+    final QueueAdmin admin;
+    final LongSupplier nowMs;
+    final SequenceNumbers sequences;
+    final String publicUrl;
+    final BooleanSupplier encrypts;
 
     /**
      * @param nowMs the time that all nodes agree on
      * @param publicUrl what queue URLs begin with; empty for the address that each client used
+     * @param encrypts whether the cluster encrypts new messages at rest
      */
-    public SqsProtocol(Directory directory, QueueAdmin admin, LongSupplier nowMs, String publicUrl) {
+    public SqsProtocol(
+            Directory directory, QueueAdmin admin, LongSupplier nowMs, String publicUrl, BooleanSupplier encrypts) {
+        this.encrypts = encrypts;
         this.directory = directory;
         this.admin = admin;
         this.nowMs = nowMs;
@@ -63,6 +68,6 @@ public final class SqsProtocol implements GatewayProtocol {
 
     @Override
     public LoopProtocol open(LoopServices services) {
-        return new SqsLoop(services, directory, admin, nowMs, sequences, publicUrl);
+        return new SqsLoop(services, this);
     }
 }

@@ -4,6 +4,7 @@ import io.sluice.gatewaysqs.message.StoredForm;
 import io.sluice.gatewaysqs.queue.QueueAttributes;
 import io.sluice.gatewaysqs.queue.QueueNames;
 import io.sluice.gatewaysqs.queue.QueueSettings;
+import io.sluice.gatewaysqs.queue.ShownEncryption;
 import io.sluice.gatewaysqs.wire.Action;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.Parameters;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param tenant as it is now
  * @param region that the client believes to be in
  * @param base scheme and host of queue URLs
+ * @param encryption which encryption the client sees in the attributes of queues
  * @param traceHeader of the whole request, for messages that have none of their own; or empty
  */
 record SqsRequest(
@@ -38,6 +40,7 @@ record SqsRequest(
         QueueNames names,
         String region,
         String base,
+        ShownEncryption encryption,
         String traceHeader) {
     /** A queue that exists. */
     record Found(QueueAddress address, QueueView view) {

@@ -47,7 +47,7 @@ final class ReceivingTest {
     private void receive() {
         WireProtocol xml = WireProtocol.of(MultiMap.caseInsensitiveMultiMap());
         Reply reply = new Reply(response(), xml, rig.loop.meters("sqs"), () -> abortCount++, () -> progress);
-        SqsRequest request = new SqsRequest(null, null, reply, session, null, "", null, null, "", "", "");
+        SqsRequest request = new SqsRequest(null, null, reply, session, null, "", null, null, "", "", null, "");
         AttributeFilter none = new AttributeFilter(List.of());
         new Receiving.Poll(request, new ReceivedView(none, none), queue -> queue, false, false)
                 .start(new Pull(AdapterRig.JOBS, SubscriptionSpec.NONE, 10, 0, 0, 30_000));

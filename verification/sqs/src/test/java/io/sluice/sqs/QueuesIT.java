@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testsupport.Sleep;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.ListQueuesResponse;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
 import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.SqsException;
 
 /** Queues that clients make and change themselves. */
@@ -60,6 +62,7 @@ final class QueuesIT {
                 .containsEntry(QueueAttributeName.MESSAGE_RETENTION_PERIOD, "345600")
                 .containsEntry(QueueAttributeName.MAXIMUM_MESSAGE_SIZE, "1048576")
                 .containsEntry(QueueAttributeName.DELAY_SECONDS, "0")
+                .containsEntry(QueueAttributeName.SQS_MANAGED_SSE_ENABLED, "false")
                 .containsEntry(QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES, "0")
                 .doesNotContainKeys(QueueAttributeName.REDRIVE_POLICY, QueueAttributeName.POLICY)
                 .hasEntrySatisfying(
@@ -167,6 +170,55 @@ final class QueuesIT {
         assertThat(attributes(url).get(QueueAttributeName.POLICY)).contains("friends", "SQS:SendMessage");
         sqs.removePermission(request -> request.queueUrl(url).label("friends"));
         assertThat(attributes(url)).doesNotContainKey(QueueAttributeName.POLICY);
+    }
+
+    @Test
+    void settingsWithoutEffectAreReported() throws Exception {
+        try (SqsClient client = SqsAccess.make(cluster, "ignored").client()) {
+            String url = client.createQueue(request ->
+                            request.queueName("plain").attributes(Map.of(QueueAttributeName.DELAY_SECONDS, "0")))
+                    .queueUrl();
+            SendMessageBatchRequestEntry entry = SendMessageBatchRequestEntry.builder()
+                    .id("1")
+                    .messageBody("a")
+                    .build();
+            client.sendMessageBatch(request -> request.queueUrl(url).entries(entry));
+            client.receiveMessage(request -> request.queueUrl(url).waitTimeSeconds(1));
+            client.receiveMessage(request -> request.queueUrl(url).receiveRequestAttemptId("a"));
+            Map<QueueAttributeName, String> refused =
+                    Map.of(QueueAttributeName.KMS_MASTER_KEY_ID, "k", QueueAttributeName.DELAY_SECONDS, "901");
+            assertThatThrownBy(() -> client.setQueueAttributes(
+                            request -> request.queueUrl(url).attributes(refused)))
+                    .isInstanceOf(SqsException.class);
+            assertThat(events("ignored")).doesNotContain("setting-ignored");
+
+            Map<QueueAttributeName, String> ignored = Map.of(
+                    QueueAttributeName.SQS_MANAGED_SSE_ENABLED, "true",
+                    QueueAttributeName.KMS_MASTER_KEY_ID, "k",
+                    QueueAttributeName.POLICY, "{\"Statement\":[{\"Effect\":\"Deny\"}]}",
+                    QueueAttributeName.REDRIVE_ALLOW_POLICY, "{\"redrivePermission\":\"deny\"}");
+            client.createQueue(request -> request.queueName("cards").attributes(ignored));
+            String redrive = "{\"deadLetterTargetArn\":\"arn:aws:sqs:us-east-1:000000000000:cards\","
+                    + "\"maxReceiveCount\":3,\"backoff\":5}";
+            client.setQueueAttributes(
+                    request -> request.queueUrl(url).attributes(Map.of(QueueAttributeName.REDRIVE_POLICY, redrive)));
+            client.addPermission(request -> request.queueUrl(url)
+                    .label("a")
+                    .awsAccountIds("123456789012")
+                    .actions("SendMessage"));
+            String fifo = client.createQueue(request ->
+                            request.queueName("a.fifo").attributes(Map.of(QueueAttributeName.FIFO_QUEUE, "true")))
+                    .queueUrl();
+            client.receiveMessage(request -> request.queueUrl(fifo).receiveRequestAttemptId("a"));
+        }
+        assertThat(events("ignored"))
+                .contains("'SqsManagedSseEnabled without encryption at rest'", "'KmsMasterKeyId'", "'Policy'")
+                .contains("'RedriveAllowPolicy without", "'AddPermission'", "'ReceiveRequestAttemptId on a FIFO queue'")
+                .contains("RedrivePolicy 'backoff'", "jobs/cards", "jobs/plain");
+    }
+
+    private static String events(String tenant) throws IOException {
+        return cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/events", "");
     }
 
     @Test

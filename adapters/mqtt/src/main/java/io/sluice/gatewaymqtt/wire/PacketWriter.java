@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class PacketWriter {
     private static final int MAX_REASON_CHARS = 400;
 
+    /** The limits and the assigned client id of a CONNACK take at most this many bytes. */
+    private static final int MAX_CONNACK_PROPERTY_BYTES = 64;
+
     private final FrameOutput output;
     private final PacketCodec codec;
     private final long maxPacketBytes;
@@ -69,7 +72,9 @@ public final class PacketWriter {
         return properties;
     }
 
-    public void accept(boolean sessionPresent, MqttProperties properties) {
+    /** @param warning left out if it is empty, or if the client takes no packet of that size */
+    public void accept(boolean sessionPresent, MqttProperties properties, String warning) {
+        reason(warning, MAX_CONNACK_PROPERTY_BYTES).listAll().forEach(properties::add);
         connack(0, sessionPresent, properties);
     }
 
@@ -100,8 +105,8 @@ public final class PacketWriter {
         answer(new MqttMessage(header(type), MqttMessageIdVariableHeader.from(packetId)));
     }
 
-    /** A negative PUBACK or PUBREC of version 5. */
-    public void reject(MqttMessageType type, int packetId, ReasonCode code, String text) {
+    /** A PUBACK or PUBREC of version 5, with the reason for a refusal or with a warning. */
+    public void reply(MqttMessageType type, int packetId, ReasonCode code, String text) {
         answer(new MqttMessage(
                 header(type),
                 new MqttPubReplyMessageVariableHeader(

@@ -79,7 +79,7 @@ public record QueueAttributes(QueueNames names, String region, Function<QueueAdd
         return attribute.takes(value) && !value.isEmpty() ? value : attribute.standard();
     }
 
-    /** All that were or can be set, by name, without those that the queue does not have. */
+    /** Returns the stored attributes and their defaults, by name. {@link ShownEncryption} corrects them for clients. */
     public Map<String, String> read(QueueAddress address, QueueView queue) {
         Map<String, String> read = new LinkedHashMap<>();
         boolean fifo = isFifo(address.queue());
@@ -108,7 +108,9 @@ public record QueueAttributes(QueueNames names, String region, Function<QueueAdd
         Map<String, String> present = read(address, queue);
         for (Map.Entry<String, String> wanted : normal(attributes).entrySet()) {
             String value = present.getOrDefault(wanted.getKey(), "");
-            if (!isSame(wanted.getValue(), value) && !isSame(readBack(address, queue, wanted), value)) {
+            // Without encryption at rest every queue shows false, and a client may create it again with that value.
+            boolean shown = wanted.equals(Map.entry(QueueAttribute.SQS_MANAGED_SSE_ENABLED.label(), "false"));
+            if (!shown && !isSame(wanted.getValue(), value) && !isSame(readBack(address, queue, wanted), value)) {
                 return new Fault(
                         Code.QUEUE_NAME_EXISTS,
                         "A queue already exists with the same name and a different value for attribute "

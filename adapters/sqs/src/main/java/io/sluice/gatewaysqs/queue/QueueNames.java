@@ -28,6 +28,10 @@ public record QueueNames(String account, String home, Set<String> groups) {
 
     /** The address that a name stands for, whether there is such a queue or not; null where none can have it. */
     public @Nullable QueueAddress ofName(String name) {
+        // The search below takes time quadratic in the name's length.
+        if (name.length() > Names.MAX_CHARS + BETWEEN.length() + Names.MAX_QUEUE_CHARS) {
+            return null;
+        }
         String group = home;
         String queue = name;
         for (int at = name.indexOf(BETWEEN, 1); at > 0; at = name.indexOf(BETWEEN, at + 1)) {

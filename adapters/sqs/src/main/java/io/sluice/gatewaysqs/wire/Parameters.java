@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the parameters of one request, or of one entry of a batch; the first fault is remembered, and later reads
- * answer their default. What is not asked for is ignored.
+ * answer their default. What is not asked for has no effect.
  */
 public final class Parameters {
     private final JsonObject fields;

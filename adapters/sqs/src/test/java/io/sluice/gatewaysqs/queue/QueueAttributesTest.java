@@ -9,6 +9,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.QueueAdmin.Settings;
 import io.sluice.tenantmanager.api.QueueView;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -87,6 +88,37 @@ final class QueueAttributesTest {
                 .containsEntry("SqsManagedSseEnabled", "false");
     }
 
+    private Map<String, String> shown(boolean encrypted, String userAgent, Map<String, String> set) {
+        QueueView queue = made(attributes.forNew(MAILS, set));
+        Map<String, String> shown = attributes.read(MAILS, queue);
+        new ShownEncryption(encrypted, userAgent).correct(shown, queue);
+        assertThat(attributes.compare(MAILS, queue, set)).isNull();
+        assertThat(attributes.compare(MAILS, queue, shown)).isNull();
+        return shown;
+    }
+
+    @Test
+    void aQueueShowsEncryptionOnlyIfItHasIt() {
+        Map<String, String> managed = Map.of("SqsManagedSseEnabled", "true");
+        Map<String, String> kms = Map.of("KmsMasterKeyId", "key");
+        for (Map<String, String> set : List.of(Map.<String, String>of(), managed, kms)) {
+            assertThat(shown(false, "Boto3/1.34", set))
+                    .containsEntry("SqsManagedSseEnabled", "false")
+                    .doesNotContainKeys("KmsMasterKeyId", "KmsDataKeyReusePeriodSeconds");
+        }
+        assertThat(shown(true, "Boto3/1.34", Map.of())).containsAllEntriesOf(managed);
+        assertThat(shown(true, "Boto3/1.34", kms)).containsAllEntriesOf(kms);
+    }
+
+    @Test
+    void terraformReadsBackWhatItHasSet() {
+        String terraform = "APN/1.0 HashiCorp/1.0 Terraform/1.9.0 terraform-provider-aws/5.60.0";
+        for (Map<String, String> set : List.of(Map.of("SqsManagedSseEnabled", "true"), Map.of("KmsMasterKeyId", "k"))) {
+            assertThat(shown(false, terraform, set)).containsAllEntriesOf(set);
+        }
+        assertThat(shown(false, terraform, Map.of())).containsEntry("SqsManagedSseEnabled", "false");
+    }
+
     @Test
     void theSameAttributesTwiceAreNoDifference() {
         QueueView dead = made(attributes.forNew(MAILS, Map.of()));
@@ -97,5 +129,12 @@ final class QueueAttributesTest {
         assertThat(withDead.compare(MAILS, queue, wanted)).isNull();
         assertThat(withDead.compare(MAILS, queue, Map.of("RedrivePolicy", policy.replace(":5", ":6"))))
                 .isNotNull();
+    }
+
+    @Test
+    void aRedriveAllowPolicyThatNoQueueCanStoreIsNotParsed() {
+        assertThat(RedriveAllowPolicy.lacksPermission("{}")).isTrue();
+        assertThat(RedriveAllowPolicy.lacksPermission("{}" + " ".repeat(40_000)))
+                .isFalse();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.QueueAddress;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,15 @@ final class QueueNamesTest {
             })
     void urlsOfOthersMeanNone(String url) {
         assertThat(names.ofUrl(url)).isNull();
+    }
+
+    @Test
+    @Timeout(10)
+    void overlongNamesAreNotSearched() {
+        assertThat(names.ofName("-".repeat(1 << 20))).isNull();
+        QueueAddress longest = new QueueAddress("g".repeat(64), "q".repeat(80));
+        QueueNames other = new QueueNames("123456789012", "jobs", Set.of(longest.group()));
+        assertThat(other.ofName(other.name(longest))).isEqualTo(longest);
     }
 
     @Test
