@@ -116,6 +116,11 @@ export interface ConsumeOptions {
   /** Be the only consumer of the subscription, or fail with `ALREADY_EXISTS`. */
   exclusive?: boolean;
   /**
+   * The consumer gets a message only while no consumer with a higher priority can take it. Among single active
+   * consumers, one with the highest priority is active. The default is 0.
+   */
+  priority?: number;
+  /**
    * Of a topic or stream: how the subscription divides its messages. Without it, the subscription keeps its mode.
    * Fails with `ALREADY_EXISTS` if the subscription is in use with another mode.
    */

@@ -20,6 +20,8 @@ const WINDOW_BYTES = 250_000;
 const SUBSCRIPTION_OPTIONS = 4;
 /** Feature bit of servers that take `mode`, and say `activeChanged`. */
 const ACTIVE_CONSUMER = 1 << 30;
+/** Feature bit of servers that take a consumer's `priority`. */
+const CONSUMER_PRIORITIES = 1 << 22;
 /** Feature bit of servers that tell which queues have partitions. */
 const PARTITIONS = 1 << 24;
 /** Feature bit of servers that say `held`, and keep leases. */
@@ -135,6 +137,7 @@ const LOOP_OPTIONS = {
   durable: flag,
   seek: flag,
   exclusive: flag,
+  priority: whole(-(2 ** 31), 2 ** 31 - 1),
   mode: oneOf("shared", "single", "keyed"),
   onActiveChange: callable,
   autoAck: flag,
@@ -153,7 +156,7 @@ const doNothing = () => {};
 const inNode = Boolean(globalThis.process?.versions?.node);
 /** Message → what a transaction needs to ack it. */
 const deliveries = new WeakMap();
-/** Unknown options that got their warning. */
+/** The unknown options that got their warning, and the server's warnings that were printed. */
 const warned = new Set();
 /** The errors of wrong arguments. */
 const mistakes = new WeakSet();
@@ -427,6 +430,8 @@ class Client {
       throw unsupported(used.join(", "));
     } else if (options.mode && !(this.features & ACTIVE_CONSUMER)) {
       throw unsupported("mode");
+    } else if (options.priority && !(this.features & CONSUMER_PRIORITIES)) {
+      throw unsupported("consumer priorities");
     }
   }
 
@@ -837,6 +842,7 @@ class Client {
     // Ids are "publish GROUP SEQUENCE", "open GROUP", "subscribe NUMBER" and "pull NUMBER".
     const [request, name, number] = String(message.id ?? "").split(" ");
     this.patience.heard(message);
+    message.warnings?.forEach(warnOnce);
     if (request === "pull") {
       return this.pulls.answered(message);
     }
@@ -2738,6 +2744,17 @@ function report(error) {
 
 const warn = (problem) => console.warn(`sluice: ${problem}`);
 
+/**
+ * Prints a warning of the server once, since the server repeats it with each request.
+ * @param {string} warning
+ */
+function warnOnce(warning) {
+  if (!warned.has(warning)) {
+    warned.add(warning);
+    warn(warning);
+  }
+}
+
 const closedError = () => new SluiceError("UNAVAILABLE", "the client was closed");
 
 function unsupported(what) {
@@ -2845,6 +2862,6 @@ function decompress(from, size) {
 }
 
 /** Those that need the feature SUBSCRIPTION_OPTIONS. */
-function subscriptionOptions({ where, start, seek, expireAfterMs, exclusive, mode }) {
-  return { where, start, seek, expireAfterMs, exclusive, mode };
+function subscriptionOptions({ where, start, seek, expireAfterMs, exclusive, mode, priority }) {
+  return { where, start, seek, expireAfterMs, exclusive, mode, priority };
 }

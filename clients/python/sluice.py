@@ -80,6 +80,8 @@ WINDOW_BYTES = 250_000
 _SUBSCRIPTION_OPTIONS = 4
 # Feature bit of servers that take `mode`, and say `activeChanged`.
 _ACTIVE_CONSUMER = 1 << 30
+# Feature bit of servers that take a consumer's `priority`.
+_CONSUMER_PRIORITIES = 1 << 22
 # Feature bit of servers that tell which queues have partitions.
 _PARTITIONS = 1 << 24
 # A producer that has waited for the server for so long is stalled.
@@ -271,6 +273,7 @@ class Client:
         self._owns_loop = False
         self._stall_warning = ""
         self._warns_of_close = True
+        self._logged_warnings: set[str] = set()
         self._left = None
         self._timers = set()
         self._tasks = set()
@@ -686,6 +689,7 @@ class Client:
         mode: str = "",
         on_active_change: Callable[[bool], object] | None = None,
         auto_ack: bool = True,
+        priority: int = 0,
     ) -> Consumer:
         """Gives each message of the queue to the handler. Returns once the server has accepted the subscription.
 
@@ -707,11 +711,13 @@ class Client:
         :param on_active_change: in the mode "single", called with whether this consumer is active, when it has
             subscribed and at each change. It is not active while it stands by, has no connection, or has ended
         :param auto_ack: False: a message stays unsettled until you settle it, at any time and from any thread
+        :param priority: the consumer gets a message only while no consumer with a higher priority can take it. Among
+            single active consumers, one with the highest priority is active
         """
         _check_handler(handler)
         of = {"subscription": subscription, "filter": filter, "durable": durable, "where": where, "start": start}
         of.update(seek=seek, expire_after_ms=expire_after_ms, exclusive=exclusive)
-        of.update(mode=mode, on_active_change=on_active_change)
+        of.update(mode=mode, on_active_change=on_active_change, priority=priority)
         return await self._subscribe(self._consumer(queue, handler, prefetch, concurrency, auto_ack, **of))
 
     def _consumer(
@@ -731,7 +737,12 @@ class Client:
         flags = {name: _flag(name, options.pop(name, False)) for name in ("durable", "seek", "exclusive")}
         on_active_change = self._guarded("on_active_change", options.pop("on_active_change", None))
         mode = self._mode(options.pop("mode", ""), "shared", "single", "keyed")
+        priority = _whole("priority", options.pop("priority", 0), -(2**31), 2**31 - 1)
         of = {"durable": flags.pop("durable"), **self._supported(**flags), **self._selection(**options), **mode}
+        if priority:
+            if not self._features & _CONSUMER_PRIORITIES:
+                raise _unsupported("consumer priorities")
+            of["priority"] = priority
         consumer = Consumer(self, _address(queue), handler, prefetch, concurrency, auto_ack, of)
         consumer._on_active_change = on_active_change
         return consumer
@@ -1197,6 +1208,8 @@ class Client:
     def _received(self, message):
         # Ids are "publish GROUP SEQUENCE", "open GROUP", "subscribe NUMBER" and "pull NUMBER".
         self._patience.heard(message)
+        if "warnings" in message:
+            self._log_warnings(message["warnings"])
         op = message["op"]
         request, name, number = (str(message.get("id", "")).split(" ") + ["", ""])[:3]
         error = _error_of(message) if "code" in message else None
@@ -1246,6 +1259,13 @@ class Client:
             consumer._refused(error)
         elif op == "error":
             self._on_error(error)
+
+    def _log_warnings(self, warnings: list[str]) -> None:
+        """Logs each warning of the server once, since it repeats them with each request."""
+        for warning in warnings:
+            if warning not in self._logged_warnings:
+                self._logged_warnings.add(warning)
+                log.warning("%s", warning)
 
     def _spawn(self, coroutine):
         task = self._loop.create_task(coroutine)

@@ -17,6 +17,10 @@ await first.close();
 await client.publish("g/log", "for the successor");
 assert.equal((await handled).text, "for the successor");
 assert.deepEqual(told, { first: [true, false], second: [false, true] });
+const preferred = await client.consume("g/log", ignore, { ...single, priority: 1 });
+while (told.second.length < 3) await new Promise((resolve) => setTimeout(resolve, 10));
+assert.equal(told.second[2], false);
+await preferred.close();
 await second.close();
 
 await assert.rejects(client.receive("g/log", { subscription: "a", mode: "single" }), /shared or keyed/);

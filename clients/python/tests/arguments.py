@@ -57,7 +57,12 @@ SELECTION = {
 LOOP = {**SELECTION, "prefetch": COUNT, "durable": FLAG, "seek": FLAG, "exclusive": FLAG}
 LOOP["on_active_change"] = FUNCTION
 LOOP["auto_ack"] = [None, *FLAG[0]], []
-CONSUME = {**LOOP, "handler": ([None, *FUNCTION[0]], []), "concurrency": (COUNT[0], [*COUNT[1], 0])}
+CONSUME = {
+    **LOOP,
+    "handler": ([None, *FUNCTION[0]], []),
+    "concurrency": (COUNT[0], [*COUNT[1], 0]),
+    "priority": (COUNT[0], [1.5, math.nan, math.inf, 2**31, -(2**31) - 1]),
+}
 RECEIVE = {**SELECTION, "max_messages": COUNT, "wait_ms": (COUNT[0], TIME[1]), "lease_ms": COUNT}
 CONNECT = {
     "url": ([None, True, 1.5, b"x", object(), [1]], [[], "", HALF]),

@@ -25,6 +25,11 @@ async def main() -> None:
     await client.publish("g/log", "for the successor")
     assert (await inbox.get()).text == "for the successor"
     assert (told_first, told_second) == ([True, False], [False, True]), (told_first, told_second)
+    preferred = await client.consume("g/log", inbox.put, priority=1, **single)
+    while len(told_second) < 3:
+        await asyncio.sleep(0.01)
+    assert told_second[2] is False
+    await preferred.close()
     await second.close()
 
     with TestCase().assertRaisesRegex(ValueError, "shared or keyed"):

@@ -1,6 +1,7 @@
 """State queues and the options of subscriptions. StateIT of system-tests runs it."""
 
 import asyncio
+import logging.handlers
 import os
 import sys
 from collections.abc import Awaitable
@@ -23,9 +24,11 @@ async def main() -> None:
     url, tenant, key = (os.environ[name] for name in ("SLUICE_URL", "SLUICE_TENANT", "SLUICE_KEY"))
     client = await sluice.connect(url, tenant=tenant, key=key)
     inbox = asyncio.Queue()
+    logged = logging.handlers.BufferingHandler(100)
+    logging.getLogger("sluice").addHandler(logged)
 
-    await client.publish("shop/prices", "1", key="tea")
-    await client.publish("shop/prices", "2", key="tea")
+    await client.publish("shop/prices", "1", key="tea", ttl_ms=1)
+    await client.publish("shop/prices", "2", key="tea", ttl_ms=1)
     await client.consume("shop/prices", inbox.put, start="earliest")
     assert (await inbox.get()).text == "2"
     now = datetime.now().astimezone()
@@ -40,6 +43,8 @@ async def main() -> None:
 
     await client.consume("shop/news", inbox.put, expire_after_ms=1, **durable)
     await client.close()
+    warnings = [record.getMessage() for record in logged.buffer if "has no effect" in record.getMessage()]
+    assert len(warnings) == 1 and "ttlMs in a stream or state queue" in warnings[0], warnings
     print("closed")
 
 

@@ -19,6 +19,7 @@ import io.sluice.protocol.frame.LeaderHint;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.Throttled;
+import io.sluice.protocol.frame.Warning;
 import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -33,6 +34,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages a client's connection. It connects, sends heartbeats, reconnects, matches responses to requests, and notifies
@@ -46,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * marks a method that any thread may call.
  */
 final class ClientSession {
+    private static final Logger LOG = LoggerFactory.getLogger(SluiceClient.class);
+
     /** The number of half heartbeat intervals without input after which the connection is closed. */
     private static final int MAX_SILENT_TICKS = 5;
 
@@ -368,6 +373,7 @@ final class ClientSession {
             case LEADER_HINT -> follow((LeaderHint) frame);
             case THROTTLED -> throttled((Throttled) frame);
             case HELD -> waitTimer.held(((Held) frame).limit(), ((Held) frame).scope(), 0);
+            case WARNING -> LOG.warn("{}", ((Warning) frame).message());
             case HEARTBEAT, CONNECTED -> {}
             case CLOSED -> lost("the server closed the session");
             default -> router.route(frame);

@@ -116,6 +116,15 @@ public record ConsumerOptions(
         return with(subscription.withMode(mode));
     }
 
+    /**
+     * Sets the consumer's priority, which is 0 by default. The consumer gets a message only while no consumer with a
+     * higher priority can take it. Among single active consumers, one with the highest priority is active. A server
+     * without consumer priorities refuses any priority but 0 with {@code UNAVAILABLE}.
+     */
+    public ConsumerOptions withPriority(int priority) {
+        return with(subscription.withPriority(priority));
+    }
+
     /** Replaces all options of the subscription at once. */
     public ConsumerOptions with(SubscriptionSpec other) {
         return new ConsumerOptions(prefetchCount, prefetchBytes, autoAck, callbacksOnEventLoop, other);

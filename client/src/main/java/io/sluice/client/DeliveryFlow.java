@@ -101,6 +101,10 @@ final class DeliveryFlow implements Inbox {
 
     @Override
     public synchronized void attached() {
+        if (waitingForHandler) {
+            waitingForHandler = false;
+            applyLimit();
+        }
         runDeferred();
         wake();
     }

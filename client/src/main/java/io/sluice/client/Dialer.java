@@ -46,7 +46,9 @@ final class Dialer {
             | Features.DELAYED_ACKS
             | Features.DEFERRED_MESSAGES
             | Features.ACTIVE_CONSUMER
-            | Features.SUBSCRIPTION_OPTIONS;
+            | Features.CONSUMER_PRIORITIES
+            | Features.SUBSCRIPTION_OPTIONS
+            | Features.WARNINGS;
 
     private final Vertx vertx;
     private final Context loop;

@@ -8,7 +8,11 @@ package io.sluice.client;
 interface Inbox {
     void add(DeliveredRun run);
 
-    /** Called when the consumer has a connection again, so that handlers may start further messages. */
+    /**
+     * Called when the consumer has a connection again, so that handlers may start further messages. Undoes
+     * {@link #pauseIfBusy}: the consumer may be the single active one again, and without messages it would never time
+     * out and lose that role.
+     */
     void attached();
 
     /** Called after an ack timeout. If no handler is free, stops deliveries until one is. */

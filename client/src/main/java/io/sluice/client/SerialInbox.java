@@ -19,6 +19,8 @@ final class SerialInbox implements Inbox {
     private final Executor executor;
     private final Queue<DeliveredRun> runs = new ConcurrentLinkedQueue<>();
     private final Runnable dispatchFirst = this::dispatchFirst;
+    /** Whether {@link #pauseIfBusy} has stopped the deliveries. Confined to the event loop. */
+    private boolean paused;
 
     SerialInbox(Consumer consumer, ClientSession session, HandlerRunner runner, Executor executor) {
         this.consumer = consumer;
@@ -47,6 +49,7 @@ final class SerialInbox implements Inbox {
 
     @Override
     public void attached() {
+        unpause();
         for (int left = runs.size(); left > 0; left--) {
             executor.execute(dispatchFirst);
         }
@@ -55,8 +58,16 @@ final class SerialInbox implements Inbox {
     @Override
     public void pauseIfBusy() {
         if (!runs.isEmpty()) {
+            paused = true;
             consumer.channel().limit(0);
-            executor.execute(() -> session.onLoop(() -> consumer.channel().limit(Integer.MAX_VALUE)));
+            executor.execute(() -> session.onLoop(this::unpause));
+        }
+    }
+
+    private void unpause() {
+        if (paused) {
+            paused = false;
+            consumer.channel().limit(Integer.MAX_VALUE);
         }
     }
 

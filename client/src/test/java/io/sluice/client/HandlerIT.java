@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.frame.Ack;
+import io.sluice.protocol.frame.AckOverdue;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Nack;
@@ -231,6 +232,26 @@ class HandlerIT {
         FakeServer.Peer peer = server.lastPeer();
         peer.send(new Deliver(peer.lastHandle(), 1, 3, 1, 0, 0, null, run.nioBuffer()));
         assertThat(settled(3)).isEqualTo(Map.of(1L, "ACK", 2L, FAILED, 3L, "RELEASE 0"));
+    }
+
+    /** The resumed consumer may be the single active one, and would otherwise never time out again. */
+    @Test
+    void aHungHandlerAcceptsMessagesAgainAfterAResume() throws Exception {
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch goOn = new CountDownLatch(1);
+        client.consumer("orders/created", ConsumerOptions.DEFAULT, delivery -> {
+            begun.countDown();
+            goOn.await(60, TimeUnit.SECONDS);
+        });
+        server.await(Subscribe.class);
+        deliver(1, 1, 1);
+        assertThat(begun.await(60, TimeUnit.SECONDS)).isTrue();
+        server.lastPeer().send(new AckOverdue(server.lastPeer().lastHandle(), 1));
+        assertThat(server.await(SetPrefetch.class).prefetchCount()).isZero();
+        server.lastPeer().drop();
+        assertThat(server.await(SetPrefetch.class).prefetchCount()).isZero();
+        assertThat(server.await(SetPrefetch.class).prefetchCount()).isPositive();
+        goOn.countDown();
     }
 
     /** Threads of the application have some messages; the rest goes back before they are done. */
