@@ -24,6 +24,7 @@ import io.sluice.cli.messages.SettleMessagesCommand;
 import io.sluice.cli.monitoring.ConnectionCommand;
 import io.sluice.cli.monitoring.ConsoleCommand;
 import io.sluice.cli.monitoring.EventsCommand;
+import io.sluice.cli.monitoring.IgnoredSettingsCommand;
 import io.sluice.cli.monitoring.TopCommand;
 import io.sluice.cli.monitoring.UsageRecordsCommand;
 import io.sluice.cli.queues.ConsumerGroupCommand;
@@ -88,6 +89,7 @@ final class SluiceCommand implements Runnable {
             VersionCommand.class,
             TopCommand.class,
             EventsCommand.class,
+            IgnoredSettingsCommand.class,
             UsageRecordsCommand.class,
             ConsoleCommand.class,
             ContextCommand.class,

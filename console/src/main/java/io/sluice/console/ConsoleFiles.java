@@ -63,6 +63,7 @@ public final class ConsoleFiles {
             "pages/exchanges.js",
             "pages/finding.js",
             "pages/history.js",
+            "pages/ignored-settings.js",
             "pages/keys.js",
             "pages/limit-rules.js",
             "pages/limits.js",

@@ -196,8 +196,10 @@ public final class ApplyCommand implements Runnable {
         }
         if (dryRun) {
             steps.forEach(step -> print(step, AdminApi.JSON.missingNode()));
+        } else {
+            drops.forEach(each -> admin.say("! " + each));
         }
-        String more = drops.size() == 1 ? "" : ", and " + (drops.size() - 1) + " more that --dry-run marks with !";
+        String more = drops.size() == 1 ? "" : ", and " + (drops.size() - 1) + " more that are marked with !";
         throw new CliException("the changes drop messages (" + drops.get(0) + more
                 + "): correct the files, or leave out --keep-messages (nothing was changed)");
     }

@@ -119,9 +119,9 @@ public final class ImportCommand extends CommandGroup {
             }
         }
 
-        /** A cluster that is not upgraded yet would refuse some options of quorum queues and of priorities. */
+        /** A cluster that is not upgraded yet would refuse some options, and misread a consumer timeout. */
         private ObjectNode known(ObjectNode queue) {
-            if (!queue.has(QueueOption.PRIORITY_RULE.label())) {
+            if (!queue.has(QueueOption.PRIORITY_RULE.label()) && !queue.has(QueueOption.ACK_TIMEOUT_MS.label())) {
                 return queue;
             }
             Map<String, Object> given = AdminApi.JSON.convertValue(queue, new TypeReference<>() {});
@@ -130,7 +130,10 @@ public final class ImportCommand extends CommandGroup {
             int version = api.get("/v1/version").path("inForce").asInt();
             Set<String> unknown = new HashSet<>(wanted.toMap().keySet());
             unknown.removeAll(RabbitArguments.inVersion(wanted, version).toMap().keySet());
-            return queue.deepCopy().without(unknown);
+            ObjectNode accepted = queue.deepCopy().without(unknown);
+            String note = queue.path("labels").path(RabbitArguments.LABEL).asText();
+            accepted.putObject("labels").put(RabbitArguments.LABEL, RabbitArguments.noteInVersion(note, version));
+            return accepted;
         }
 
         private Set<String> names(String parent, String list) {

@@ -98,6 +98,12 @@ public final class ConsumeCommand implements Callable<Integer> {
     private boolean exclusive;
 
     @Option(
+            names = "--priority",
+            defaultValue = "0",
+            description = "get messages only while no consumer with a higher priority can take them (default: 0)")
+    private int priority;
+
+    @Option(
             names = "--durable",
             description = "in a topic, keep messages for the subscription even while it has no consumer")
     private boolean durable;
@@ -182,6 +188,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                     .withPrefetch(prefetchCount, 0)
                     .with(wanted.spec(subscription))
                     .withExclusive(exclusive)
+                    .withPriority(priority)
                     .withDurable(durable);
             Consumer consumer = client.consumer(address, options, inbox::add);
             consumer.whenActiveChanges(active -> {

@@ -42,7 +42,7 @@ public final class ConnectionCommand extends CommandGroup {
             description = {
                 "List clients and their activity, newest first.",
                 "Without a tenant, the list covers all tenants. The column HELD BY shows why a client is waiting. It"
-                        + " names a rate limit of the tenant, `acks` if the client must ack first, `reading` if the"
+                        + " names a limit of the tenant, `acks` if the client must ack first, `reading` if the"
                         + " client does not read from its connection, or `memory` if the node is short of memory."
             })
     void list(
@@ -89,8 +89,14 @@ public final class ConnectionCommand extends CommandGroup {
                 .path("consumers")
                 .forEach(consumer -> queues.add(consumer.path("queue").asText() + " ("
                         + consumer.path("unacked").asText() + " of "
-                        + consumer.path("prefetch").asText() + " unacked)"));
+                        + consumer.path("prefetch").asText() + " unacked" + priority(consumer)
+                        + (consumer.path("timedOut").asBoolean() ? ", timed out)" : ")")));
         return queues.isEmpty() ? "-" : String.join(", ", queues);
+    }
+
+    private static String priority(JsonNode consumer) {
+        int priority = consumer.path("priority").asInt();
+        return priority == 0 ? "" : ", priority " + priority;
     }
 
     @Command(description = "Close a connection. The unacked messages of its consumers are requeued at once.")

@@ -84,9 +84,10 @@ function client({ client: name, address, protocol, node }) {
 function consumed({ tenant, consumers, consumerCount, producerCount }) {
   const more = consumerCount - consumers.length;
   return html`<ul class="plain">
-    ${consumers.map(({ queue, unacked, prefetch }) => html`
+    ${consumers.map(({ queue, unacked, prefetch, priority, timedOut }) => html`
       <li>${givenNames(tenant, queue)}
-        <span class="faint">${count(unacked)} of ${count(prefetch)} unacked</span></li>`)}
+        <span class="faint">${count(unacked)} of ${count(prefetch)} unacked${timedOut ? ", timed out" : ""}</span>
+        ${priority ? html`<span class="faint">at priority ${priority}</span>` : nothing}</li>`)}
     ${more > 0 ? html`<li class="faint">and ${count(more)} more</li>` : nothing}
     ${consumerCount > 0
       ? nothing

@@ -42,6 +42,7 @@ const OPTIONS = [
   ["orderByKey", "Order by message key", false, "orderBy"],
   ["orderBy", "Order by header:NAME instead", ""],
   ["stickyKeys", "Same consumer per message key", false, "orderBy"],
+  ["balanceKeys", "New consumers get a share of the message keys", false, "stickyKeys"],
   ["fifoRule", "SQS batches", ["strict", "sqs"], "bounds"],
   ["fairBy", "Fair queuing by key or header:NAME", ""],
   ["priority", "Higher priority first", false],

@@ -214,8 +214,12 @@ function consumers(tenant, address) {
   const columns = [
     ["Client", (row) => html`${row.client || "unnamed"} <span class="faint">${where(row)}</span>`, ""],
     ["API key", (row) => row.key, "wide"],
-    ["Unacked", (row) => `${count(row.unacked)} of ${count(row.prefetch)}`, "number"],
+    ["Unacked", (row) => `${count(row.unacked)} of ${count(row.prefetch)}${row.timedOut ? ", timed out" : ""}`,
+      "number"],
   ];
+  if (rows.some((row) => "priority" in row && row.priority !== 0)) {
+    columns.push(["Priority", (row) => row.priority ?? 0, "number"]);
+  }
   return html`<h2>Consumers</h2> ${ui.table(columns, rows, "None is listed yet.")}
     <p><a href="#tenant/${tenant}/connections?${find}">All their connections</a></p>`;
 }

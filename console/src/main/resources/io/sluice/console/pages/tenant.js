@@ -14,6 +14,7 @@ import { latest } from "./events.js";
 import { exchanges } from "./exchanges.js";
 import { finding } from "./finding.js";
 import { ownHistory } from "./history.js";
+import { ignoredNotice, ignoredSettings } from "./ignored-settings.js";
 import { keys } from "./keys.js";
 import { limits } from "./limits.js";
 import { ownership } from "./ownership.js";
@@ -42,7 +43,8 @@ export function tenant({ path: [name, tab = "", group, queue], query }) {
   const { kafka, kafkas } = entry.data?.endpoints ?? {};
   const hidden = { shards: !isOperator(), "consumer-groups": !kafka && !kafkas, transactions: !kafka && !kafkas };
   const tabs = TABS.filter(([key]) => !hidden[key]);
-  const page = tabs.some(([key]) => key === tab) ? PAGES[tab] : missing;
+  // Only the overview links to this page, so it has no tab.
+  const page = tab === "ignored-settings" || tabs.some(([key]) => key === tab) ? PAGES[tab] : missing;
   return ui.loaded(entry, (data) => html`
     <div class="title">
       <h1>${isOperator() ? html`<a href="#tenants">Tenants</a> › ` : nothing}${name}</h1>
@@ -116,6 +118,7 @@ const PAGES = {
   sharing,
   "consumer-groups": consumerGroups,
   transactions,
+  "ignored-settings": ignoredSettings,
   "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,
 };
 
@@ -123,7 +126,7 @@ const row = (name) => tenantNow(name).tenant;
 
 function overview({ tenant: name, groups }) {
   const { tenant: now, finding: found } = tenantNow(name);
-  return html`${found ? finding(found, true) : nothing} ${troubled({ tenant: name, groups })}
+  return html`${found ? finding(found, true) : nothing} ${troubled({ tenant: name, groups })} ${ignoredNotice(name)}
     <dl class="figures">
       <div><dt>Published</dt><dd>${count(now.published ?? 0)}/s</dd></div>
       <div><dt>Delivered</dt><dd>${count(now.delivered ?? 0)}/s</dd></div>

@@ -15,7 +15,8 @@ export const keyField = ({ tenant, key = "" }) => (key || hasKey() ? nothing : h
 export function trial(queues, login) {
   const send = ui.act("trial", async ({ queue, key, headers, body, secret, op = "publish" }) => {
     const began = performance.now();
-    const message = { queue, key, headers: parseHeaders(headers), body, timeoutMs: WAIT_MS };
+    const timeoutMs = op === "request" ? WAIT_MS : undefined;
+    const message = { queue, key, headers: parseHeaders(headers), body, timeoutMs };
     const { replies } = await callAsClient({ key: secret?.trim(), ...login }, op, message);
     const after = `after ${Math.round(performance.now() - began)} ms`;
     if (!replies) return ui.tell(`Confirmed in ${givenNames(login.tenant, queue)} ${after}.`);

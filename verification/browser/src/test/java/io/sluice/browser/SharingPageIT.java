@@ -58,6 +58,7 @@ class SharingPageIT {
         skip();
         browser.toTab(ownersTab);
         changeAndRevoke();
+        seeIgnoredFilter();
         browser.toTab(readersTab);
         remove();
         assertThat(browser.complaints()).isEmpty();
@@ -81,6 +82,15 @@ class SharingPageIT {
         for (String body : bodies) {
             publisher.publish("events", Message.of(body).withKey("<b>paid.1")).join();
         }
+    }
+
+    private void seeIgnoredFilter() throws IOException {
+        admin("PUT", shop, "/offers/orders/events/nobody", "{'filter':'paid,refunded'}");
+        browser.click("Overview");
+        browser.click("1 setting");
+        browser.sees("A comma matches only a comma");
+        assertThat(browser.text()).contains("orders/events", "(operator)");
+        browser.fitsAPhone("ignored-settings");
     }
 
     private void signIn(Tenant tenant, String key) {
