@@ -48,8 +48,10 @@ final class ChangeDoorTest {
             "LINKED_STREAMS",
             "LINK_CURSOR",
             "LOCALS",
+            "NEEDED_FLOORS",
             "OUTBOXES",
             "PEEK",
+            "PLACED_FLOORS",
             "POLICIES",
             "QUEUE_BINDINGS",
             "QUEUE_PAST",
@@ -78,7 +80,7 @@ final class ChangeDoorTest {
             Set.of("ControlService", "ReplicaUpkeep", "TenantManager", "TenantTransfers", "UsageArchive");
 
     /** They change shards as the nodes decide by themselves. */
-    private static final Set<String> SHARD_UPKEEP = Set.of("RetryTopicExpiry");
+    private static final Set<String> SHARD_UPKEEP = Set.of("GroupFloors", "RetryTopicExpiry");
 
     private static final List<ArchRule> RULES = List.of(
             only(

@@ -18,6 +18,12 @@ final class DocumentsTest {
     private static final Set<String> FOREIGN = Set.of(
             "PulsarTopic",
             "ConnectError",
+            "ReqT",
+            "SecurityToken",
+            "OnsChannel",
+            "SignatureMethod",
+            "SignatureVersion",
+            "Timestamp",
             "TooManyRequests",
             "ReceiveRequestAttemptId",
             "TriggerAuthentication",

@@ -86,6 +86,12 @@ public final class Account implements AutoCloseable {
         return new JsonObject(node().admin(method, "/v1/tenants/" + name + path, body));
     }
 
+    /** Returns the tenant's events about settings without effect. */
+    public List<Object> ignoredSettings() throws IOException {
+        return admin("GET", "/events?kind=setting-ignored", "").getJsonArray("events").stream()
+                .toList();
+    }
+
     /** Returns its secret when all running nodes know it. */
     public String newKey(String keyName, String... permissions) throws IOException {
         String body = JsonObject.of("name", keyName, "permissions", List.of(permissions))

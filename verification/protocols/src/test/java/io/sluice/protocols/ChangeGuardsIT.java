@@ -315,6 +315,29 @@ class ChangeGuardsIT {
     }
 
     @Test
+    void policiesAndParametersWithoutEffectAreReportedOnceTheyAreAccepted() throws Exception {
+        String policies = "/groups/kafka/policies";
+        String sized = "{'name':'p','pattern':'x','definition':{'target-group-size':5,'queue-version':2}}";
+        assertThat(call(account.key(), "POST", policies + "?dryRun=true", sized))
+                .contains("'target-group-size' has no effect");
+        assertThat(call(account.newKey("reader", "consume:*/*"), "POST", policies, sized))
+                .startsWith("403");
+        assertThat(call(account.key(), "GET", "/api/queues?page=1&columns=name&sort=name", ""))
+                .startsWith("200");
+        assertThat(account.admin("GET", "/events", "").encode()).doesNotContain("has no effect");
+
+        String managed = "/api/policies/" + account.name() + "%2Fkafka/";
+        call(account.key(), "POST", policies, sized);
+        call(account.key(), "PUT", managed + "q", "{'pattern':'mine','applyTo':'all','definition':{'expires':9000}}");
+        call(account.key(), "PUT", managed + "r", "{'pattern':'x','apply-to':'streams','definition':{'max-length':1}}");
+        call(account.key(), "GET", "/api/queues?sort=messages&odd=1", "");
+        assertThat(account.admin("GET", "/events", "").encode())
+                .contains("'target-group-size'", "'applyTo'", "'expires for an existing queue'", "kafka/mine")
+                .contains("'max-length'", "'sort'", "'odd'")
+                .doesNotContain("queue-version", "'pattern'");
+    }
+
+    @Test
     void theManagementApiRefusesAPolicyThatTheAdminApiRefuses() throws Exception {
         JsonObject labels = JsonObject.of(RabbitArguments.LABEL, "x-overflow=reject-publish");
         account.admin("PATCH", QUEUES + "mine", JsonObject.of("labels", labels).encode());

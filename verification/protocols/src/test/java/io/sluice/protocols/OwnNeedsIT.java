@@ -53,7 +53,7 @@ class OwnNeedsIT {
     }
 
     @Test
-    void aPrefetchThatNoClientAskedForLeavesRoomAndGrowsWhenUsed(Account account) throws Exception {
+    void aPrefetchThatNoClientAskedForTakesNoQuotaUntilItIsUsed(Account account) throws Exception {
         limit(account, "unackedMessages", 1_000);
         String[] filters = IntStream.range(0, 400).mapToObj(i -> "valve/" + i).toArray(String[]::new);
         assertThat(clients.mqtt(account).subscribe(1, filters)).containsOnly(1);

@@ -184,7 +184,7 @@ class GetThenPutIT {
         JsonObject answer = put(ACME, view);
         assertThat(answer.getJsonArray("changes")).isEmpty();
         assertThat(answer.getJsonArray("warnings").encode())
-                .contains("'suspended' is read-only", "'protected' is read-only", "key look is not created");
+                .contains("'suspended' has no effect", "'protected' has no effect", "key look is not created");
 
         view.getJsonArray("groups")
                 .getJsonObject(0)

@@ -103,6 +103,20 @@ class HttpMessagesIT {
     }
 
     @Test
+    void settingsWithoutEffectGetWarnings() {
+        assertThat(begin("publish", "{'queue':'jobs/mail','body':'a','ttlMs':60000}")
+                        .join())
+                .isEqualTo(JsonObject.of("confirmed", true));
+        JsonObject published = begin("publish?delayMs=5", "{'queue':'jobs/mail','body':'b','afterMs':5,'priority':9}")
+                .join();
+        assertThat(published.getJsonArray("warnings").encode())
+                .contains("'afterMs' has no effect", "'?delayMs' has no effect", "priority in a queue without");
+        JsonObject received =
+                begin("receive", "{'queue':'jobs/mail','leaseMillis':5}").join();
+        assertThat(received.getJsonArray("warnings").encode()).contains("'leaseMillis' has no effect");
+    }
+
+    @Test
     void resultsGoIntoMemoryButNotOutOfIt() throws IOException {
         for (String group : List.of("live", "fast")) {
             admin("PUT", "/groups/" + group, "{'storage':'memory','queues':[{'name':'q'}]}");

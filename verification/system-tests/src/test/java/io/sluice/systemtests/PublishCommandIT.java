@@ -11,6 +11,7 @@ import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,6 +43,17 @@ class PublishCommandIT {
         return Files.write(
                 Files.createTempFile(dir, "lines", ""),
                 IntStream.rangeClosed(1, count).mapToObj(String::valueOf).toList());
+    }
+
+    @Test
+    void warnsOnceOfAnOptionWithoutEffect() throws Exception {
+        Path input = Files.write(
+                Files.createTempFile(dir, "urgent", ""), Collections.nCopies(3, "{\"body\":\"a\",\"priority\":9}"));
+        Cli cli = onboard("urgent", new JsonObject());
+        Cli.Ended ended = cli.run(Cli.command("publish orders/created --json < " + input));
+
+        assertThat(ended.exitCode()).as(ended.err()).isZero();
+        assertThat(ended.err()).containsOnlyOnce("'priority in a queue without priorities' has no effect");
     }
 
     @Test

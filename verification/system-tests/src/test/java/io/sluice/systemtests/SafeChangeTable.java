@@ -231,10 +231,10 @@ final class SafeChangeTable {
         return List.of(
                 harmless("work to topic", option("full", "form: topic, overflow: reject")),
                 harmless(
-                        "has no effect, since the queue's options decide: set maxAgeMs",
+                        "has no effect. The queue's options decide: set maxAgeMs",
                         "{kafka.max",
                         "{kafka.retention.ms: '2592000000', kafka.max"),
-                harmless("matches '>', '+' and ',' only as text", "{billing: '#',", "{billing: '#', nats: 'orders.>',"),
+                harmless("> and + match only themselves", "{billing: '#',", "{billing: '#', nats: 'orders.>',"),
                 harmless(
                         "policy amqp/split",
                         "^mail$",

@@ -161,7 +161,7 @@ class SafeChangeTableIT {
         assertThat(node.local().admin("POST", groups + "amqp/policies?safe=true", policy))
                 .contains("warnings", "after only 30000 ms");
         assertThatThrownBy(() -> node.local().admin("PATCH", groups + "cache?safe=true", "{\"storage\": \"memory\"}"))
-                .hasMessageContaining("disk to memory");
+                .hasMessageContainingAll("loses all its messages, and it has", "name 'group:shop/cache'");
         String override = "{\"deadLetterExchange\": \"events\"}";
         assertThat(node.local().admin("PATCH", groups + "amqp/queues/mail?dryRun=true", override))
                 .contains("dead-letter route")

@@ -235,6 +235,11 @@ final class ScriptRun {
                 clients.tell(worker.id, "close");
                 addWorker();
             }
+            case FORGET -> {
+                // The worker gets nothing for several timeouts, so another one takes its place.
+                clients.tell(worker.id, "decide", "forget");
+                addWorker();
+            }
             case HANG ->
                 afterHang = () -> CompletableFuture.delayedExecutor(HANG_BEYOND_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                         .execute(() -> steps.add(() -> act(worker, job, Action.ACK)));

@@ -182,6 +182,17 @@ class SharingIT {
     }
 
     @Test
+    void aLinkWaitsWhileItsSourceIsPaused() throws Exception {
+        shop.define(STREAM, "'paused':true");
+        share("");
+        shop.publish(STREAM, "a", "b");
+        billing.awaitLink("'lag':2");
+        shop.define(STREAM, "'paused':false");
+
+        assertThat(billing.drain(INBOX, 2)).containsExactly("a", "b");
+    }
+
+    @Test
     void retentionThatPassesAPausedLinkIsCountedAndReported() throws Exception {
         shop.define(STREAM, "'maxMessages':2");
         share("");

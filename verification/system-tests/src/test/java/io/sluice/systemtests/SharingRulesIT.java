@@ -41,7 +41,7 @@ class SharingRulesIT {
         shop.offer(STREAM, billing, "'filter':'a.#.b'").refused(400, "last word");
         billing.accept(shop, STREAM, INBOX).refused(404, "sluice share offer " + shop.name());
 
-        assertThat(shop.offer(STREAM, billing, "'filter':'a.>'").ok().encode()).contains("literally");
+        assertThat(shop.offer(STREAM, billing, "'filter':'a.>'").ok().encode()).contains("match only themselves");
         billing.define("inbox/values", "'form':'state'").define("inbox/two", "'partitions':2");
         billing.asOperator("PUT", "/groups/fast", "{'storage':'memory','queues':[{'name':'q'}]}");
         billing.accept(shop, STREAM, "orders").refused(400, "group/queue");

@@ -85,6 +85,22 @@ class SubscriptionModesIT {
     }
 
     @Test
+    void aHigherPriorityTakesOverAndIsListed() throws Exception {
+        try (SluiceClient client = tenant.connect()) {
+            ConsumerOptions single = DURABLE.withMode(SubscriptionMode.SINGLE);
+            BlockingQueue<Boolean> ofBackup = new LinkedBlockingQueue<>();
+            client.consumer(LOG, single, Delivery::ack).whenActiveChanges(ofBackup::add);
+            assertThat(ofBackup.poll(10, TimeUnit.SECONDS)).isTrue();
+            Consumer primary = client.consumer(LOG, single.withPriority(7), Delivery::ack);
+            assertThat(ofBackup.poll(10, TimeUnit.SECONDS)).isFalse();
+            assertThat(node.local().admin("GET", "/v1/tenants/" + tenant.name() + "/connections", ""))
+                    .containsPattern("\"priority\" ?: ?7");
+            primary.close();
+            assertThat(ofBackup.poll(10, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    @Test
     void keyedGivesEachKeyOfABacklogToOneConsumerInOrder() throws Exception {
         try (SluiceClient client = tenant.connect();
                 Publisher publisher = client.publisher("g", PublisherOptions.DEFAULT)) {

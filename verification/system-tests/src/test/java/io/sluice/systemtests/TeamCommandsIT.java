@@ -100,6 +100,32 @@ class TeamCommandsIT {
     }
 
     @Test
+    void ignoredSettingsAreListedWithTheirRemedy() throws Exception {
+        Cli team = new Cli(dir, node, "trial", onboard("trial")).withoutAdminToken();
+        assertThat(run(team, 0, "ignored-settings --check")).contains("no client has sent");
+
+        assertThat(run(team, 0, "queue put g/orders --set dedupeWindowMs=1000")).contains("Set dedupeHeader");
+
+        assertThat(run(team, 1, "ignored-settings --check"))
+                .contains("dedupeWindowMs without dedupeHeader", "Set dedupeHeader", "queue g/orders, key team");
+        run(team, 1, "ignored-settings --check --since 1h");
+        assertThat(run(team, 0, "ignored-settings --check --since 0")).contains("no client has sent");
+    }
+
+    @Test
+    void keepMessagesRejectsAMoveIntoMemoryOnlyIfTheGroupHasMessages() throws Exception {
+        String key = onboard("cache");
+        Cli team = new Cli(dir, node, "cache", key).withoutAdminToken();
+        String move = apply("cache", "groups: [{name: g, storage: memory}]") + " --keep-messages";
+        run(team, 0, move + " --dry-run");
+        try (SluiceClient client = node.connect("cache", key)) {
+            client.publisher("g").publish("orders", Message.of("x")).get();
+        }
+
+        assertThat(run(team, 1, move)).contains("! cache: g: in memory", "it has 1 message", "nothing was changed");
+    }
+
+    @Test
     void aMisspeltNameIsMarkedRefusedAndUndone() throws Exception {
         String key = onboard("mail");
         Cli team = new Cli(dir, node, "mail", key).withoutAdminToken();

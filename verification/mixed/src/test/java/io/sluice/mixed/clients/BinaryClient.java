@@ -22,6 +22,7 @@ final class BinaryClient implements Client {
     private final BlockingQueue<Delivery> deliveries = new LinkedBlockingQueue<>();
     private @Nullable Publisher publisher;
     private SubscriptionMode mode = SubscriptionMode.DEFAULT;
+    private int priority;
 
     BinaryClient(Door door, String producer) {
         this.producer = producer;
@@ -51,8 +52,14 @@ final class BinaryClient implements Client {
     }
 
     @Override
+    public void setPriority(int wanted) {
+        priority = wanted;
+    }
+
+    @Override
     public void subscribe(Target target, String subscription) {
-        ConsumerOptions options = ConsumerOptions.DEFAULT.withPrefetch(PREFETCH, 1 << 20);
+        ConsumerOptions options =
+                ConsumerOptions.DEFAULT.withPrefetch(PREFETCH, 1 << 20).withPriority(priority);
         client.consumer(
                 target.toString(),
                 subscription.isEmpty()

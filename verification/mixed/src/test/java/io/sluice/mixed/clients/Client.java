@@ -61,6 +61,9 @@ public interface Client {
     /** Names the mode of the subscription, in protocols that can. Call it before {@link #subscribe}. */
     default void setMode(SubscriptionMode mode) {}
 
+    /** Sets the consumer's priority, in protocols that have one. Call it before {@link #subscribe}. */
+    default void setPriority(int priority) {}
+
     /** Returns whether the protocol can change it. @param count 0 stops the deliveries */
     default boolean setPrefetch(int count, int bytes) throws Exception {
         return false;

@@ -36,6 +36,7 @@ final class JsonClient implements Client {
     private JsonObject subscribed = new JsonObject();
     private long lastTag;
     private int lastId;
+    private int priority;
 
     JsonClient(Door door) throws Exception {
         this.door = door;
@@ -74,8 +75,14 @@ final class JsonClient implements Client {
     }
 
     @Override
+    public void setPriority(int wanted) {
+        priority = wanted;
+    }
+
+    @Override
     public void subscribe(Target target, String name) throws Exception {
-        subscription = JsonObject.of("op", "subscribe", "queue", target.toString(), "prefetch", PREFETCH);
+        subscription = JsonObject.of("op", "subscribe", "queue", target.toString(), "prefetch", PREFETCH)
+                .put("priority", priority);
         if (!name.isEmpty()) {
             subscription.put("subscription", name).put("durable", true).put("mode", mode.text());
         }

@@ -49,6 +49,7 @@ public final class PulsarJavaClient implements Client {
     private final Map<Target, Producer<byte[]>> kept = new HashMap<>();
     private SubscriptionType type = SubscriptionType.Shared;
     private boolean cumulative;
+    private int priority;
     private @Nullable Consumer<byte[]> consumer;
 
     /** @param afterMs the delay of its delivery, or 0 */
@@ -190,12 +191,18 @@ public final class PulsarJavaClient implements Client {
                 .subscriptionName(subscriptionFor(subscription))
                 .subscriptionType(type)
                 .subscriptionInitialPosition(SubscriptionInitialPosition.Earliest)
+                .priorityLevel(Math.max(0, -priority))
                 .receiverQueueSize(PREFETCH)
                 .negativeAckRedeliveryDelay(NACK_DELAY_MS, MILLISECONDS);
     }
 
     private int waitMs() {
         return type == SubscriptionType.Key_Shared ? BUSY_WAIT_MS : 2 * TIMEOUT_MS;
+    }
+
+    @Override
+    public void setPriority(int wanted) {
+        priority = wanted;
     }
 
     @Override

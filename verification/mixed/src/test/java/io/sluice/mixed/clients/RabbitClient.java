@@ -11,6 +11,7 @@ import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.mixed.run.Target;
 import java.io.IOException;
 import java.net.Socket;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ public final class RabbitClient implements Client {
     private final AtomicBoolean returned = new AtomicBoolean();
     private Socket socket;
     private @Nullable Channel channel;
+    private int priority;
 
     /** A method of the protocol. */
     public interface Method {
@@ -82,11 +84,18 @@ public final class RabbitClient implements Client {
     }
 
     @Override
+    public void setPriority(int wanted) {
+        priority = wanted;
+    }
+
+    @Override
     public void subscribe(Target target, String subscription) throws IOException {
         Channel open = channel();
         open.basicQos(PREFETCH);
         open.basicConsume(
                 target.queue(),
+                false,
+                priority == 0 ? Map.of() : Map.<String, Object>of("x-priority", priority),
                 (consumer, got) -> deliveries.add(new Delivery(new String(got.getBody(), UTF_8), "", how -> {
                     long tag = got.getEnvelope().getDeliveryTag();
                     if (how == Settlement.ACK) {

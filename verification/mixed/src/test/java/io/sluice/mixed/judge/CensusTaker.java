@@ -148,7 +148,13 @@ final class CensusTaker {
         }
         if (row.getLong("ready", 0L) > 0
                 && QueueState.partitions(row).stream().anyMatch(each -> each.containsKey("stableOffset"))) {
-            fetchHeldBack(queue, QueueState.partitions(row), messages);
+            if (row.getBoolean("paused", false)) {
+                // No fetch gets the records of a paused stream.
+                long peeked = messages.stream().filter(each -> !each.unacked()).count();
+                unlisted += Math.max(0, row.getLong("ready") - peeked);
+            } else {
+                fetchHeldBack(queue, QueueState.partitions(row), messages);
+            }
         }
         if (!row.getString("form").equals("work")) {
             listSubscriptions(queue, row, temporary);

@@ -1,6 +1,8 @@
 package io.sluice.mixed.judge;
 
 import io.sluice.mixed.run.Target;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -14,6 +16,7 @@ public final class Holder {
     boolean inDoubt;
 
     boolean reconnected;
+    private Instant certainUntil = Instant.MAX;
 
     Holder(Target queue, String subscription, String description) {
         this.queue = queue;
@@ -28,6 +31,15 @@ public final class Holder {
 
     public void reconnected() {
         reconnected = true;
+    }
+
+    /** Notes that the node may close the consumer after this time without telling the test. */
+    public void mayEndAfter(Duration time) {
+        certainUntil = Instant.now().plus(time);
+    }
+
+    boolean isInDoubt() {
+        return inDoubt || Instant.now().isAfter(certainUntil);
     }
 
     public void ended() {

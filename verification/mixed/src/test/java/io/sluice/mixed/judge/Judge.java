@@ -111,6 +111,24 @@ public final class Judge {
         return state != null && state.hasForm("work") && state.figure("ready") > 0 && state.figure("unacked") == 0;
     }
 
+    /** Whether, by the last census, a new consumer of the work queue must get the messages of hung ones. */
+    public boolean freesHungMessages(Target queue) {
+        QueueState state = last.queues().get(queue);
+        return state != null
+                && state.hasForm("work")
+                && state.timesOutSoon()
+                && !state.figures().getBoolean("paused", false)
+                && !state.figures().getString("consumerMode", "").equals("exclusive")
+                && last.quota("unackedMessages") == Long.MAX_VALUE;
+    }
+
+    /** Whether the last census lists one of these messages in the queue. */
+    public boolean hasAny(Target queue, Set<String> bodies) {
+        Set<String> ids = bodies.stream().map(Ledger::idOf).collect(Collectors.toSet());
+        QueueState state = last.queues().get(queue);
+        return state != null && state.messages().stream().anyMatch(stored -> ids.contains(stored.id()));
+    }
+
     public void awaitReport() {
         quotas.awaitReport(last);
     }

@@ -27,13 +27,14 @@ final class OrderRule {
     }
 
     void check(Census before, Census now) {
-        holders.removeIf(holder -> holder.inDoubt);
+        holders.removeIf(Holder::isInDoubt);
         now.queues().forEach((queue, state) -> {
             QueueState earlier = before.queues().get(queue);
             if (earlier == null || earlier.figure("partitions") < state.figure("partitions")) {
                 grown.put(queue, ledger.clock());
             }
-            if (state.figures().getString("orderBy", "").isEmpty()) {
+            // Most protocols do not tell a consumer which of its messages an ack timeout has requeued.
+            if (state.figures().getString("orderBy", "").isEmpty() && !state.timesOutSoon()) {
                 check(queue, state);
             }
         });

@@ -102,6 +102,11 @@ record QueueState(JsonObject figures, boolean inMemory, Set<String> temporary, L
         return mode.equals("default") ? figures.getBoolean("orderByKey", false) : !mode.equals("shared");
     }
 
+    /** Whether its ack timeout is so short that it takes messages from the test's consumers. */
+    boolean timesOutSoon() {
+        return figure("ackTimeoutMs") > 0 && figure("ackTimeoutMs") < SOON_MS;
+    }
+
     boolean hasForm(String form) {
         return form.equals(figures.getString("form"));
     }

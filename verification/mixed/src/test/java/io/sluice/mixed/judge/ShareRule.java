@@ -97,7 +97,7 @@ public final class ShareRule {
         }
         link.compare(stream);
         boolean refused = !Reply.rows(view, "blocked").isEmpty() || reader.hasStorageQuota();
-        return refused ? List.of() : link.lacking(stream);
+        return refused || stream.figures().getBoolean("paused", false) ? List.of() : link.lacking(stream);
     }
 
     /** Performs a request that changes the offer or the link of the operation's queue, and follows its outcome. */

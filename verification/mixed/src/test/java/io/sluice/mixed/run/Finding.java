@@ -9,6 +9,7 @@ public final class Finding extends AssertionError {
         MESSAGES,
         TRANSACTIONS,
         ORDER,
+        TIMEOUTS,
         SHARES,
         PERMISSIONS,
         QUOTAS,

@@ -23,14 +23,17 @@ final class Scenes {
     }
 
     List<Operation> any() {
+        ConsumerScenes consumers = new ConsumerScenes(this, dice);
         List<Supplier<List<Operation>>> scenes = List.of(
                 this::localQueue,
                 this::localQueue,
                 this::fullQueue,
                 this::fullQueue,
-                this::competingConsumers,
-                this::competingConsumers,
-                this::changedPrefetch,
+                consumers::competingConsumers,
+                consumers::competingConsumers,
+                consumers::changedPrefetch,
+                consumers::hungConsumers,
+                consumers::addedConsumers,
                 this::narrowKey,
                 this::narrowKey,
                 this::tightStorage,
@@ -52,19 +55,19 @@ final class Scenes {
         return dice.of(scenes).get();
     }
 
-    private Operation drawn(String name) {
+    Operation drawn(String name) {
         return table.draw(dice, name);
     }
 
-    private Operation oneOf(String... names) {
+    Operation oneOf(String... names) {
         return drawn(dice.of(List.of(names)));
     }
 
-    private Operation byApp(String name) {
+    Operation byApp(String name) {
         return drawn(name).with("key", Dice.FULL_KEY);
     }
 
-    private Operation plain(String name) {
+    Operation plain(String name) {
         return drawn(name).with("key", Operation.OPERATOR).with("query", new JsonObject());
     }
 
@@ -72,7 +75,7 @@ final class Scenes {
         return plain("deleteQueue").with("queue", queue).with("query", JsonObject.of("purge", true));
     }
 
-    private List<Operation> fresh(String queue, JsonObject options) {
+    List<Operation> fresh(String queue, JsonObject options) {
         return List.of(
                 purged(queue),
                 plain("putQueue")
@@ -85,7 +88,7 @@ final class Scenes {
         return plain("patchTenant").with("body", JsonObject.of("limits", JsonObject.of(quota, value)));
     }
 
-    private Operation backlog(int count) {
+    Operation backlog(int count) {
         return byApp("publish")
                 .with("protocol", dice.any("HTTP", "JSON", "BINARY", "NAMED"))
                 .with("count", count)
@@ -93,7 +96,7 @@ final class Scenes {
     }
 
     /** Flattens operations and lists of them. */
-    private static List<Operation> scene(Object... parts) {
+    static List<Operation> scene(Object... parts) {
         return Stream.of(parts)
                 .flatMap(part -> part instanceof List<?> list ? list.stream() : Stream.of(part))
                 .map(Operation.class::cast)
@@ -164,47 +167,6 @@ final class Scenes {
                 change,
                 dice.percent(50) ? drawn("idle") : List.of(),
                 drawn("undeleteQueue"));
-    }
-
-    private JsonObject orderedQueue() {
-        JsonObject options = JsonObject.of(
-                "orderByKey", true, "form", dice.any("work", "work", "topic"), "partitions", dice.any(1, 1, 2));
-        if (!options.getString("form").equals("work")) {
-            options.put("subscriptions", JsonObject.of("s", "#"));
-        }
-        return options;
-    }
-
-    private List<Operation> competingConsumers() {
-        return scene(
-                fresh(dice.target().queue(), orderedQueue()),
-                backlog(8),
-                dice.percent(25)
-                        ? List.of(
-                                plain("patchQueue")
-                                        .with("body", JsonObject.of("partitions", 3))
-                                        .with("query", JsonObject.of("force", true)),
-                                backlog(4))
-                        : List.of(),
-                byApp("consume").with("slot", 0).with("subscription", "s"),
-                oneOf("reconnect", "settle", "take").with("slot", 0),
-                byApp("consume").with("slot", 1).with("subscription", "s"),
-                drawn("settle").with("slot", 0),
-                drawn("take").with("slot", 1));
-    }
-
-    /** A consumer changes its prefetch while it holds messages, and another one wants their keys. */
-    private List<Operation> changedPrefetch() {
-        return scene(
-                fresh(dice.target().queue(), orderedQueue()),
-                backlog(8),
-                byApp("consume").with("protocol", "JSON").with("slot", 0).with("subscription", "s"),
-                drawn("setPrefetch").with("slot", 0),
-                oneOf("settle", "settle", "reconnect").with("slot", 0),
-                byApp("consume").with("slot", 1).with("subscription", "s"),
-                drawn("setPrefetch").with("slot", 0),
-                drawn("settle").with("slot", 0),
-                drawn("take").with("slot", 1));
     }
 
     /** A key with a few permissions on two queues tries to lead messages from one to the other. */

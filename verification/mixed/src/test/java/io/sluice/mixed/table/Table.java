@@ -38,6 +38,7 @@ public final class Table {
     public Table() {
         Stream.of(
                         TrafficRows.rows(),
+                        TimeoutRows.rows(),
                         AdapterRows.rows(),
                         KafkaTransactionRows.rows(),
                         DeferralRows.rows(),
@@ -70,11 +71,12 @@ public final class Table {
             operations.addAll(scenes.onboarding(tenant == 0 ? 3 : 1));
         }
         int end = operations.size() + count;
-        // A run may end early, so each begins with a transaction, a link, waiting messages and Pulsar's consumers.
+        // A run may end early, so each begins with the scenes of the features that single draws seldom reach.
         operations.addAll(scenes.openTransaction());
         operations.addAll(scenes.sharedStream());
         operations.addAll(scenes.waitingMessages());
         operations.addAll(scenes.pulsarTopic());
+        operations.addAll(new ConsumerScenes(scenes, dice).hungConsumers());
         while (operations.size() < end) {
             dice.wander();
             operations.addAll(dice.percent(SCENE_PERCENT) ? scenes.any() : List.of(draw(dice, dice.of(lots))));

@@ -71,6 +71,7 @@ final class TrafficRows {
         return slot(dice)
                 .mergeIn(PulsarRows.consumer(dice))
                 .put("protocol", dice.of(PROTOCOLS).name())
+                .put("priority", dice.any(0, 0, 0, 5, -1))
                 .put("subscription", dice.any("s", "s", "t", ""))
                 .put("mode", dice.percent(40) ? Definitions.mode(dice) : "");
     }

@@ -7,10 +7,12 @@ import io.sluice.mixed.judge.Holder;
 import io.sluice.mixed.judge.Judge;
 import io.sluice.mixed.run.Operation;
 import io.sluice.protocol.SubscriptionMode;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A consumer on its own connection, which holds its messages until an operation settles them. */
 final class Worker {
@@ -20,6 +22,9 @@ final class Worker {
 
     /** Its client asks for messages only after it has subscribed. */
     private static final int PULSAR_WAIT_MS = 200;
+
+    /** After this time without an ack, a Failover consumer that has lost its role loses its messages too. */
+    private static final Duration PULSAR_HANDOVER = Duration.ofSeconds(10);
 
     final Operation origin;
 
@@ -53,8 +58,12 @@ final class Worker {
             subscription = pulsar.subscriptionFor(operation.text("subscription"));
         }
         holder = judge.subscribed(operation, subscription);
+        if (protocol == Protocol.PULSAR && operation.text("type").equals("Failover")) {
+            holder.mayEndAfter(PULSAR_HANDOVER);
+        }
         try {
             client.setMode(SubscriptionMode.parse(operation.text("mode")));
+            client.setPriority(operation.number("priority"));
             client.subscribe(operation.target(), subscription);
         } catch (Exception e) {
             close(true);
@@ -83,6 +92,12 @@ final class Worker {
             handOver(how == Client.Settlement.ACK).settler().settle(how);
         }
         return count;
+    }
+
+    /** Returns its unsettled messages, apart from those with a lease. */
+    Stream<String> pushedBodies() {
+        boolean pulls = Set.of("HTTP", "SQS").contains(origin.text("protocol"));
+        return pulls ? Stream.empty() : held.stream().map(Client.Delivery::body);
     }
 
     /** The receipt of its oldest message, if that has one, for a transaction to ack. */

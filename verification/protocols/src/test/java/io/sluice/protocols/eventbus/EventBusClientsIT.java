@@ -55,6 +55,7 @@ class EventBusClientsIT {
         assertThat(scene("requests", wire, wire.port(account)).finish().lines())
                 .filteredOn(line -> wire != Wire.TCP || !line.contains("pong"))
                 .containsExactly("done");
+        assertThat(account.admin("GET", "/events", "").encode()).doesNotContain("setting-ignored");
     }
 
     @ParameterizedTest

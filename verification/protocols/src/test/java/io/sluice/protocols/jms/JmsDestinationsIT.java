@@ -250,6 +250,11 @@ class JmsDestinationsIT {
             assertThat(connection.properties()).containsKeys("version", "node");
             assertThat(outcome(connection.openSender("/exchanges/amq.direct"), "lost"))
                     .isEqualTo(DeliveryState.Type.RELEASED);
+            connection
+                    .openSender("/exchanges/amq.direct/eu%2Fde")
+                    .send(org.apache.qpid.protonj2.client.Message.create("delayed")
+                            .property("AMQ_SCHEDULED_DELAY", 600_000))
+                    .awaitAccepted();
             assertThat(outcome(connection.openSender("/exchanges/amq.direct/eu%2Fde"), "routed"))
                     .isEqualTo(DeliveryState.Type.ACCEPTED);
             assertThat(connection

@@ -30,6 +30,7 @@ import jakarta.jms.StreamMessage;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -275,6 +276,27 @@ class QpidJmsIT {
         replies.delete();
         send(server, byName, "late");
         assertThatThrownBy(() -> server.createConsumer(byName)).isInstanceOf(InvalidDestinationException.class);
+    }
+
+    @Test
+    void delaysByTheSchedulingPropertiesOfActiveMqAndArtemis() throws Exception {
+        Queue stream = define("history", "{\"form\":\"stream\",\"partitions\":2}");
+        MessageProducer producer = session.createProducer(null);
+        for (Destination to : List.of(queue, topic, session.createTopic(stream.getQueueName()))) {
+            MessageConsumer consumer = session.createConsumer(to);
+            Message never = session.createTextMessage("never");
+            never.setLongProperty("_AMQ_SCHED_DELIVERY", System.currentTimeMillis() + 600_000);
+            producer.send(to, never);
+            Message soon = session.createTextMessage("soon");
+            soon.setIntProperty("AMQ_SCHEDULED_DELAY", 200);
+            long sentNs = System.nanoTime();
+            producer.send(to, soon);
+            assertThat(expect(consumer, "soon").propertyExists("AMQ_SCHEDULED_DELAY"))
+                    .isFalse();
+            assertThat(Duration.ofNanos(System.nanoTime() - sentNs)).isGreaterThan(Duration.ofMillis(150));
+        }
+        session.createConsumer(session.createTemporaryQueue());
+        assertThat(account.admin("GET", "/events", "").encode()).doesNotContain("setting-ignored");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,38 @@ class KafkaLagIT {
         account.admin("DELETE", path + "?force=true", "");
         assertThat(ask(account, "id=", "billing").getJsonArray("consumerGroups"))
                 .isEmpty();
+    }
+
+    @Test
+    void keepUnackedRetainsWhatGroupsNeedUntilTheyAreDeleted(Account account) throws Exception {
+        String topic = "/groups/kafka/queues/t";
+        TopicPartition first = new TopicPartition("t", 0);
+        TopicPartition second = new TopicPartition("t", 1);
+        try (Admin admin = KafkaClients.admin(account);
+                var producer = KafkaClients.producer(account)) {
+            fill(account, admin);
+            admin.alterConsumerGroupOffsets("old", Map.of(second, new OffsetAndMetadata(3)))
+                    .all()
+                    .get();
+            account.admin("PATCH", topic + "?force=true", "{\"keepUnacked\":true,\"maxMessages\":2}");
+            assertThat(account.admin("GET", topic, "").getMap())
+                    .containsEntry("heldBy", "consumer group old")
+                    .containsEntry("heldMessages", 5);
+
+            try (var joined = KafkaClients.consumer(account, "group.id=new", "enable.auto.commit=false")) {
+                joined.subscribe(List.of("t"));
+                Eventually.gets(() -> joined.poll(Duration.ofMillis(20)).isEmpty()
+                        && joined.assignment().size() == 2);
+                assertThat(joined.position(first)).isZero();
+            }
+            for (int i = 0; i < 6; i++) {
+                producer.send(new ProducerRecord<>("t", 0, null, "v")).get();
+            }
+            assertThat(account.admin("GET", topic, "").getInteger("depth")).isEqualTo(6 + 7);
+
+            admin.deleteConsumerGroups(List.of("old", "new")).all().get();
+            Eventually.gets(() -> account.admin("GET", topic, "").getInteger("depth") == 2 + 2);
+        }
     }
 
     private static void fill(Account account, Admin admin) throws Exception {

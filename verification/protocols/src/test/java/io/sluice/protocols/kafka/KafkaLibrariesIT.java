@@ -56,6 +56,10 @@ class KafkaLibrariesIT {
         assertThat(ClientScript.python(account, module, "kafka/with_" + module + ".py")
                         .finish())
                 .contains("passed");
+        // The script for confluent-kafka asks this single node for three replicas.
+        assertThat(account.ignoredSettings())
+                .hasSize(module.equals("confluent_kafka") ? 1 : 0)
+                .allSatisfy(event -> assertThat(event.toString()).contains("replication factor"));
     }
 
     @Test

@@ -64,7 +64,7 @@ class SpringKafkaIT {
     }
 
     @Test
-    void listenersShareATopicThatTheAdminHasGrown() {
+    void listenersShareATopicThatTheAdminHasGrown(Account account) throws IOException {
         KafkaAdmin admin = new KafkaAdmin(settings);
         admin.createOrModifyTopics(TopicBuilder.name("orders").build());
         admin.createOrModifyTopics(TopicBuilder.name("orders").partitions(4).build());
@@ -82,6 +82,7 @@ class SpringKafkaIT {
 
         Eventually.gets(() -> received.size() >= 40);
         assertThat(received).containsExactlyInAnyOrderElementsOf(values);
+        assertThat(account.ignoredSettings()).isEmpty();
     }
 
     @Test

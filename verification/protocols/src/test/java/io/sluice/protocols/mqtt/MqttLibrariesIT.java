@@ -147,6 +147,7 @@ final class MqttLibrariesIT {
             assertThat(js.finish()).contains(ALL.toString());
             assertThat(python.finish()).contains(ALL.toString());
         }
+        assertThat(account.admin("GET", "/events", "").encode()).doesNotContain("setting-ignored");
     }
 
     static String mosquitto(Account account, String tool, int port, String arguments) throws Exception {

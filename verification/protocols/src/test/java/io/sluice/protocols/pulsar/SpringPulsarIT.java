@@ -38,5 +38,6 @@ final class SpringPulsarIT {
         }
         assertThat(account.admin("GET", "/groups/pulsar/queues/events", "").getInteger("partitions"))
                 .isEqualTo(4);
+        assertThat(account.ignoredSettings()).isEmpty();
     }
 }

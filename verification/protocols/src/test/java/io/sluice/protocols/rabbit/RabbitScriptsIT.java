@@ -30,6 +30,7 @@ class RabbitScriptsIT {
     void worksWithItsDefaults(String client, Account account) throws Exception {
         account.admin("PATCH", "", JsonObject.of("plan", "standard").encode());
         assertThat(start(account, client, "features").finish()).contains("passed");
+        assertThat(account.admin("GET", "/events", "").encode()).doesNotContain("has no effect");
         Eventually.gets(() -> account.admin("GET", "/groups/amqp/presences", "").getInteger("total") == 0);
     }
 

@@ -35,5 +35,6 @@ final class SpringRabbitIT {
             assertThat(JavaRabbit.next(app.listeners.events)).isEqualTo("e" + i);
         }
         template.destroy();
+        assertThat(account.admin("GET", "/events", "").encode()).doesNotContain("has no effect");
     }
 }

@@ -38,6 +38,7 @@ final class RocketMqApplicationsIT {
                     () -> assertThat(java4.finish()).contains(passed).contains("ok filters"),
                     () -> assertThat(starter.finish()).contains(passed));
         }
+        assertThat(account.ignoredSettings()).isEmpty();
     }
 
     /** The access key and the secret. */
