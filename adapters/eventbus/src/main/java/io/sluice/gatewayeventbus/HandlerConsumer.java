@@ -87,9 +87,9 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
     }
 
     private void expired(long tag) {
-        RequeueReason reason = timer.requeueReason();
-        boolean again = timer.isSilent();
-        long graceMs = again ? 0 : (long) AckTimer.GRACE_TIMEOUTS * handler.options.timeoutMs();
+        boolean again = timer.isSilent() && !source.isRetry(tag);
+        RequeueReason reason = again ? RequeueReason.TIMED_OUT_AGAIN : RequeueReason.TIMED_OUT;
+        long graceMs = timer.isSilent() ? 0 : (long) AckTimer.GRACE_TIMEOUTS * handler.options.timeoutMs();
         timer.beginGrace(false);
         requeueLate(tag, reason);
         // A second timeout requeues all messages. If they expired one by one, each would stop the handler again.

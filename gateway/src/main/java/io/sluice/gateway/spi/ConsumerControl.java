@@ -55,6 +55,12 @@ public interface ConsumerControl {
         /** Returns whether the consumer has missed an ack timeout, and has not recovered since. */
         boolean isTimedOut();
 
+        /**
+         * Returns whether the consumer got this message after it had recovered from a timeout. Its timeout then counts
+         * as a failure even if the client has settled nothing, so that a poison message becomes a dead letter.
+         */
+        boolean isRetry(long tag);
+
         /** Gives this consumer an ack timeout of its own, which replaces the queue's. Needs format version 6. */
         void setTimeout(long ms);
     }

@@ -49,6 +49,9 @@ public final class AckTimeout implements AckTiming {
      */
     private long writtenTag = Long.MAX_VALUE;
 
+    /** The value of {@link #writtenTag} when the consumer last timed out. */
+    private long writtenTagAtTimeout = Long.MAX_VALUE;
+
     /** The consumer whose messages are timed. */
     public interface Owner {
         int handle();
@@ -79,12 +82,26 @@ public final class AckTimeout implements AckTiming {
         this.queue = queue;
         this.owner = owner;
         this.timer = new AckTimer(scope.loop.timers(), this::msSinceHeld, this::onExpired);
-        this.recovery = new TimeoutRecovery(scope, queue, owner::report);
+        this.recovery = new TimeoutRecovery(scope, queue, this::report);
         TimedOut lastTimeout = scope.lastTimeout;
         if (lastTimeout != null && lastTimeout.address().equals(queue.address())) {
             scope.lastTimeout = null;
             timer.inheritGrace(lastTimeout.timer());
         }
+    }
+
+    private void report(TimeoutState state) {
+        if (state == TimeoutState.NONE) {
+            timer.spareFollowers();
+        } else {
+            writtenTagAtTimeout = writtenTag;
+        }
+        owner.report(state);
+    }
+
+    @Override
+    public boolean isRetry(long tag) {
+        return !recovery.isTimedOut() && tag > writtenTagAtTimeout;
     }
 
     @Override
@@ -136,12 +153,17 @@ public final class AckTimeout implements AckTiming {
         if (scope.clientHas(Features.OVERDUE_ACKS) && recovery.notifiedTag() != tag) {
             recovery.onNotified(tag, timer.timeoutMs());
             timer.expireAgainIn(timer.isSilent() ? FROZEN_WAIT_MS : RESPONSE_WAIT_MS);
+            // No job has ended for two timeouts, so every started one is late. A successor may be waiting for them.
+            // With order by key, the client does not respond for the tags that were requeued behind another one.
+            if (recovery.isTimedOut() && !owner.ordersByKey()) {
+                timer.expireFollowers();
+            }
             scope.link.ackOverdue(owner.handle(), tag);
             return;
         }
-        ReturnReason reason = recovery.isTimedOut()
-                ? ReturnReason.TIMED_OUT_AGAIN
-                : timer.requeueReason().logged();
+        boolean again = recovery.isTimedOut() || (timer.isSilent() && !isRetry(tag));
+        ReturnReason reason = again ? ReturnReason.TIMED_OUT_AGAIN : ReturnReason.TIMED_OUT;
+        long timeoutMs = timer.timeoutMs();
         recovery.timeOut(TimeoutState.SILENT);
         timer.beginGrace(owner.ordersByKey());
         // A client that can resume also subscribes again when its consumer is closed, and drops its prefetched
@@ -154,5 +176,9 @@ public final class AckTimeout implements AckTiming {
             scope.lastTimeout = new TimedOut(queue.address(), timer);
         }
         owner.requeueExpired(tag, reason, mayClose);
+        if (recovery.isTimedOut()) {
+            // A shard that has requeued the other messages for a successor sends no notice. They must leave the quota.
+            timer.enforce(timeoutMs);
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.sluice.gateway.spi.session;
 
-import io.sluice.gateway.spi.RequeueReason;
 import io.sluice.gateway.spi.Timers;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -43,6 +42,9 @@ public final class AckTimer {
 
     /** The timeout of every message, whatever {@link #enforce} is given; 0 if there is none. */
     private long ownTimeoutMs;
+
+    /** While it is above 0, a message has already used up this timeout when it becomes the oldest. */
+    private long spentTimeoutMs;
 
     private long notBeforeMs = Long.MIN_VALUE;
     private long graceEndMs = NO_GRACE;
@@ -87,7 +89,25 @@ public final class AckTimer {
             tag = oldestTag;
             notBeforeMs = Long.MIN_VALUE;
             restart();
-            enforce(0);
+            spentTimeoutMs = tag == 0 ? 0 : spentTimeoutMs;
+            sinceMs -= spentTimeoutMs;
+            enforce(spentTimeoutMs);
+            if (spentTimeoutMs > 0) {
+                timers.after(1, this::expireIfDue);
+            }
+        }
+    }
+
+    /** Lets each further message time out as soon as it is the oldest, until the client has none left. */
+    public void expireFollowers() {
+        spentTimeoutMs = timeoutMs;
+    }
+
+    /** Ends {@link #expireFollowers}, and gives the timed message a whole timeout. */
+    public void spareFollowers() {
+        if (spentTimeoutMs > 0) {
+            spentTimeoutMs = 0;
+            restart();
         }
     }
 
@@ -143,11 +163,6 @@ public final class AckTimer {
         return !settledSinceGrace;
     }
 
-    /** Returns the reason with which the timed-out message is requeued. Call it before {@link #beginGrace}. */
-    public RequeueReason requeueReason() {
-        return isSilent() ? RequeueReason.TIMED_OUT_AGAIN : RequeueReason.TIMED_OUT;
-    }
-
     /** Applies a grace period that began when another timer requeued a message of the same client. */
     public void shareGrace(long ms) {
         settledSinceGrace = false;
@@ -179,9 +194,13 @@ public final class AckTimer {
 
     private void check() {
         armed = false;
+        expireIfDue();
+        enforce(timeoutMs);
+    }
+
+    private void expireIfDue() {
         if (timeoutMs > 0 && dueMs() <= nowMs()) {
             expired.accept(tag);
         }
-        enforce(timeoutMs);
     }
 }

@@ -122,6 +122,11 @@ public final class AdapterConsumer {
         return control().map(core -> core.ackTiming().isTimedOut()).orElse(false);
     }
 
+    /** See {@link ConsumerControl.AckTiming#isRetry}. */
+    public boolean isRetry(long tag) {
+        return control().map(core -> core.ackTiming().isRetry(tag)).orElse(false);
+    }
+
     /** Replaces the queue's ack timeout for this consumer; see {@link ConsumerControl.AckTiming#setTimeout}. */
     public void setAckTimeout(long ms) {
         control().ifPresent(core -> core.ackTiming().setTimeout(ms));

@@ -11,6 +11,7 @@ import io.sluice.metrics.Event;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionMode;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.protocol.frame.AckOverdue;
 import io.sluice.protocol.frame.ActiveChanged;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Features;
@@ -195,6 +196,58 @@ final class TimeoutRecoveryTest {
         rig.passEverywhere(LATE_MS);
         nack(hung, Nack.Outcome.RELEASE, 2, 3);
         assertThat(standby.drain()).containsExactly("a:0", "a:1", "a:2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aStandbyWaitsTwoTimeoutsHoweverManyJobsOurClientHasStarted(int partitions) {
+        define(partitions, Map.of("form", "topic"));
+        SubscriptionSpec spec = NONE.withName("s").withMode(SubscriptionMode.SINGLE);
+        PartitionClient hung = subscribe(CURRENT, spec.withPriority(1));
+        PartitionClient standby = subscribe(CURRENT, spec);
+        publish(0, "a:0", "a:1", "a:2", "a:3", "a:4");
+        assertThat(hung.read()).hasSize(5);
+        int answered = 0;
+        for (int ms = 0; ms < 2 * LATE_MS; ms += 10) {
+            rig.passEverywhere(10);
+            for (List<AckOverdue> asked = hung.link.all(AckOverdue.class); answered < asked.size(); answered++) {
+                long tag = asked.get(answered).tag();
+                nack(hung, Nack.Outcome.REQUEUE, tag, tag);
+            }
+        }
+        assertThat(standby.drain()).containsExactly("a:0", "a:1", "a:2", "a:3", "a:4");
+    }
+
+    @Test
+    void aRecoveryAfterTheSecondTimeoutGivesTheOtherJobsTheirTime() {
+        define(1, Map.of());
+        PartitionClient worker = subscribe(CURRENT, NONE);
+        publish(0, "a:0", "a:1", "a:2", "a:3");
+        List<Got> jobs = worker.read();
+        rig.passEverywhere(LATE_MS);
+        nack(worker, Nack.Outcome.REQUEUE, 1, 1);
+        rig.passEverywhere(LATE_MS);
+        worker.ack(jobs.get(1));
+        rig.passEverywhere(TIMEOUT_MS - 100);
+        assertThat(worker.link.all(AckOverdue.class))
+                .extracting(AckOverdue::tag)
+                .containsExactly(1L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theMessagesThatASuccessorTookLeaveTheQuotaOfTheHungConsumer(int partitions) {
+        rig = new AdapterRig();
+        define(partitions, Map.of("form", "topic"));
+        SubscriptionSpec spec = NONE.withName("s").withMode(SubscriptionMode.SINGLE);
+        subscribe(PLAIN, spec.withPriority(1));
+        PartitionClient successor = subscribe(PLAIN, spec);
+        publish(0, "a:0", "a:1", "a:2");
+        assertThat(rig.tenants.gate(AdapterRig.ACME).unacked()).isEqualTo(3);
+        rig.passEverywhere(LATE_MS);
+        assertThat(successor.drain()).hasSize(3);
+        rig.passEverywhere(6 * TIMEOUT_MS);
+        assertThat(rig.tenants.gate(AdapterRig.ACME).unacked()).isZero();
     }
 
     @ParameterizedTest
