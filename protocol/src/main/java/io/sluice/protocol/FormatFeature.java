@@ -349,8 +349,8 @@ public enum FormatFeature {
     /** At a limit of unsettled runs, a consumer with few unacked messages still gets fresh ones. */
     CONSUMER_RUN_SHARES(7),
     /**
-     * A queue's ack timeout limits the leases that a gateway renews on its own. The record of an AMQP 0-9-1 declaration
-     * has {@code x-consumer-timeout}.
+     * A queue's ack timeout limits the leases that a gateway renews on its own. AMQP 0-9-1 obeys
+     * {@code x-consumer-timeout}, and the record of a declaration has it.
      */
     TIMED_PULLS(7),
     /** A new consumer gets a share of the sticky keys, in the mode {@code keyed} or with {@code balanceKeys}. */

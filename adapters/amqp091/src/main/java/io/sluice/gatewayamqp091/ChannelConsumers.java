@@ -100,7 +100,7 @@ final class ChannelConsumers {
                 new MethodResponse(MethodId.BASIC_CONSUME_OK, out -> out.shortText(tag)).unless(flags.at(3));
         if (queue.equals(ReplyNames.PSEUDO_QUEUE)) {
             return consumeReplies(tag, noAck)
-                    .onSuccess(name -> session.settings.consumed(queue, flags.at(0), arguments, /* mayTime= */ true))
+                    .onSuccess(name -> session.settings.consumed(queue, flags.at(0), arguments))
                     .map(response);
         }
         SubscriptionSpec spec =
@@ -113,10 +113,10 @@ final class ChannelConsumers {
         }
         return subscribe(request).map(consumer -> {
             byTag.put(tag, consumer);
-            boolean mayTime = FormatFeature.GATEWAY_ACK_TIMEOUTS.isIn(
-                    session.host.directory().version());
+            boolean mayTime =
+                    FormatFeature.TIMED_PULLS.isIn(session.host.directory().version());
             consumer.setTimeout(mayTime && !noAck ? RabbitArguments.consumerTimeoutMs(arguments) : 0);
-            session.settings.consumed(queue, flags.at(0), arguments, mayTime);
+            session.settings.consumed(queue, flags.at(0), arguments);
             return response;
         });
     }

@@ -2,6 +2,7 @@ package io.sluice.gatewayamqp091;
 
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.ReplyCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueSpec;
@@ -61,7 +62,22 @@ record QueueDeclaration(String name, boolean serverNamed, LocalQueueSpec spec) {
             throw ReplyCode.PRECONDITION_FAILED.because("a length of 0 and reject-publish-dlx need format version "
                     + options.since() + ": " + FormatVersion.REMEDY + " (queue '" + name + "')");
         }
-        String note = RabbitArguments.noteInVersion(spec.note(), version);
+        QueueDeclaration known = with(options, spec.note());
+        return FormatFeature.TIMED_PULLS.isIn(version) ? known : known.withoutTimeout();
+    }
+
+    boolean hasTimeout() {
+        return spec.options().get(QueueOption.ACK_TIMEOUT_MS) > 0;
+    }
+
+    /** Returns the declaration as earlier releases read it, which ignored {@code x-consumer-timeout}. */
+    QueueDeclaration withoutTimeout() {
+        return with(
+                spec.options().with(QueueOption.ACK_TIMEOUT_MS, 0L),
+                RabbitArguments.noteInVersion(spec.note(), FormatFeature.TIMED_PULLS.since() - 1));
+    }
+
+    private QueueDeclaration with(QueueOptions options, String note) {
         return new QueueDeclaration(
                 name,
                 serverNamed,

@@ -123,10 +123,18 @@ final class QueueMethods {
             throw ReplyCode.ACCESS_REFUSED.because(
                     "queue name '" + wanted.name() + "' contains reserved prefix 'amq.*'");
         }
-        return requests.administer(() ->
-                        admin.create(host.caller(), QueueAddress.of(host.address(wanted.name())), wanted.settings()))
-                .recover(Refusal.on(ErrorCode.ALREADY_EXISTS, Future::succeededFuture))
+        Future<Void> created = create(wanted);
+        if (wanted.hasTimeout()) {
+            // A timeout can need further permissions, and earlier releases created the queue without one.
+            created = created.recover(Refusal.on(ErrorCode.FORBIDDEN, () -> create(wanted.withoutTimeout())));
+        }
+        return created.recover(Refusal.on(ErrorCode.ALREADY_EXISTS, Future::succeededFuture))
                 .compose(made -> inspect(wanted.name()));
+    }
+
+    private Future<Void> create(QueueDeclaration wanted) {
+        return requests.administer(
+                () -> admin.create(host.caller(), QueueAddress.of(host.address(wanted.name())), wanted.settings()));
     }
 
     private DeclareResult compared(QueueDeclaration wanted, DeclareResult now) {

@@ -11,6 +11,7 @@ import io.sluice.metrics.SettingScope;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.ExchangeType;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -36,6 +37,7 @@ record SettingReports(ClientConnection connection, VirtualHost host) {
             "stream", AMQP_0_9_1.scope("argument of a stream"));
 
     private static final String INVALID_TIMEOUT = CONSUMER_TIMEOUT + " with an invalid type or value";
+    private static final String EARLY_TIMEOUT = CONSUMER_TIMEOUT + " before format version 7";
 
     /** The option that shows whether an existing queue does what an argument requests. */
     private static final Map<String, QueueOption<?>> OPTIONS = Map.ofEntries(
@@ -80,13 +82,11 @@ record SettingReports(ClientConnection connection, VirtualHost host) {
                 view == null ? now.spec().note() : view.labels().getOrDefault(QueueDeclaration.LABEL, ""));
         Map<String, String> sent = QueueDeclaration.entries(wanted.spec().note());
         QueueOptions requested = wanted.spec().options();
-        boolean hasTimeout = requested.get(QueueOption.ACK_TIMEOUT_MS) > 0;
         for (String name : arguments) {
             QueueOption<?> option = OPTIONS.get(name);
             boolean isRecorded = sent.containsKey(name) && Objects.equals(sent.get(name), recorded.get(name));
-            boolean isTranslated = sent.containsKey(name) || (name.equals(CONSUMER_TIMEOUT) && hasTimeout);
             if (option != null
-                    && isTranslated
+                    && sent.containsKey(name)
                     && !isRecorded
                     && !requested.get(option).equals(current.get(option))) {
                 connection.reportIgnored(EXISTING.ignored(name), address);
@@ -124,8 +124,7 @@ record SettingReports(ClientConnection connection, VirtualHost host) {
         }
     }
 
-    /** @param mayTime whether the cluster's format version lets a consumer have its own timeout */
-    void consumed(String queue, boolean noLocal, Map<String, @Nullable Object> arguments, boolean mayTime) {
+    void consumed(String queue, boolean noLocal, Map<String, @Nullable Object> arguments) {
         // Generated names would use up the tenant's reports.
         String address = queue.startsWith(MappedNames.GENERATED_PREFIX) || queue.equals(ReplyNames.PSEUDO_QUEUE)
                 ? ""
@@ -137,8 +136,6 @@ record SettingReports(ClientConnection connection, VirtualHost host) {
             IgnoredSetting ignored;
             if (name.equals(ConsumeRequest.STREAM_OFFSET) && !host.isStream(queue)) {
                 ignored = CONSUMER.ignored(name + " without a stream");
-            } else if (name.equals(CONSUMER_TIMEOUT) && !mayTime) {
-                ignored = CONSUMER.ignored(name + " before format version 6");
             } else {
                 ignored = CONSUMER.ignored(nameOf(name, arguments), value);
             }
@@ -151,9 +148,12 @@ record SettingReports(ClientConnection connection, VirtualHost host) {
     }
 
     /** Returns the name under which the table has the argument. */
-    private static String nameOf(String argument, Map<String, @Nullable Object> arguments) {
-        return argument.equals(CONSUMER_TIMEOUT) && RabbitArguments.consumerTimeoutMs(arguments) == 0
-                ? INVALID_TIMEOUT
-                : argument;
+    private String nameOf(String argument, Map<String, @Nullable Object> arguments) {
+        if (!argument.equals(CONSUMER_TIMEOUT)) {
+            return argument;
+        } else if (RabbitArguments.consumerTimeoutMs(arguments) == 0) {
+            return INVALID_TIMEOUT;
+        }
+        return FormatFeature.TIMED_PULLS.isIn(host.directory().version()) ? argument : EARLY_TIMEOUT;
     }
 }

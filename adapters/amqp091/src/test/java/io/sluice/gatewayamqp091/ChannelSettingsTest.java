@@ -6,8 +6,11 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Exchange;
 import com.rabbitmq.client.impl.AMQImpl.Queue;
+import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
+import io.sluice.gateway.testkit.FakeQueueAdmin;
 import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
@@ -128,6 +131,33 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         declare("new", Map.of(TIMEOUT, 5_000));
         declare("new", Map.of());
         assertThat(rig.ignoredSettings()).containsExactly(TIMEOUT + " on amqp/old");
+    }
+
+    @Test
+    void aKeyThatMayNotSetATimeoutGetsItsQueueWithoutOne() throws IOException {
+        rig.admin.queueFaults.add(FakeQueueAdmin.refused(ErrorCode.FORBIDDEN));
+        declare("timed", Map.of(TIMEOUT, 1_000));
+        publish("timed", 1);
+        call(new Basic.Get(0, "timed", false), Basic.GetOk.class);
+        rig.passEverywhere(5_000);
+        assertThat(rig.stats("amqp/timed").unacked()).isOne();
+        assertThat(rig.ignoredSettings()).containsExactly(TIMEOUT + " on amqp/timed");
+    }
+
+    @Test
+    void bothArgumentsAreOnlyReportedUntilTheClusterIsUpgraded() throws IOException {
+        AdapterRig old = new AdapterRig(false, FormatFeature.TIMED_PULLS.since() - 1);
+        RabbitClientFixture client = new RabbitClientFixture(old) {};
+        client.openChannel();
+        Map<String, Object> timeout = Map.of(TIMEOUT, 1_000);
+        client.call(new Queue.Declare(0, "timed", false, true, false, false, false, timeout), Queue.DeclareOk.class);
+        client.publish("timed", 1);
+        client.call(new Basic.Consume(0, "timed", "c", false, false, false, false, timeout), Basic.ConsumeOk.class);
+        client.next(Basic.Deliver.class);
+        old.passEverywhere(5_000);
+        assertThat(client.socket.in.readableBytes()).isZero();
+        assertThat(old.stats("amqp/timed").unacked()).isOne();
+        assertThat(old.ignoredSettings()).containsOnly(TIMEOUT + " before format version 7 on amqp/timed");
     }
 
     @Test

@@ -27,12 +27,20 @@ import java.util.Map;
 abstract class RabbitClientFixture {
     static final int BODY_BYTES = 10_000;
 
-    final AdapterRig rig = new AdapterRig();
-    final AdapterRig.Socket socket =
-            rig.connect(new RabbitProtocol(List.of(), rig.tenants, rig.admin, () -> AdapterRig.NOW_MS));
+    final AdapterRig rig;
+    final AdapterRig.Socket socket;
 
     Map<String, Object> lastHeaders = Map.of();
     int heartbeatSeconds;
+
+    RabbitClientFixture() {
+        this(new AdapterRig());
+    }
+
+    RabbitClientFixture(AdapterRig rig) {
+        this.rig = rig;
+        this.socket = rig.connect(new RabbitProtocol(List.of(), rig.tenants, rig.admin, () -> AdapterRig.NOW_MS));
+    }
 
     void start(String key) throws IOException {
         socket.send(Unpooled.copiedBuffer("AMQP\0\0\t\1", UTF_8));
