@@ -3,8 +3,10 @@ package io.sluice.gatewayamqp;
 import io.sluice.gatewayamqp.message.ArrivedMessage;
 import io.sluice.gatewayamqp.message.MessageSettings;
 import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.QueueView;
@@ -23,16 +25,19 @@ final class QueueSend {
      */
     static ByteBuffer storedForm(Container container, FoundQueue to, ArrivedMessage message, boolean inTransaction) {
         ByteBuffer stored = message.stored(container.idHash);
-        boolean dependsOnQueue =
-                message.delayMs() > 0 || message.hasGroup() || message.hasHeader(QueueMaker.DUPLICATE_ID);
+        boolean dependsOnQueue = message.delayMs() > 0
+                || message.hasGroup()
+                || message.hasHeader(QueueMaker.DUPLICATE_ID)
+                || message.hasHeader(DelayHeader.NAME);
         // Temporary queues cause no reports: they get replies, which often copy the fields of their requests.
         QueueView queue = dependsOnQueue ? container.destinations.maker.defined(to.queue()) : null;
         if (queue == null) {
             return stored;
         }
         noteIgnored(message, queue.options());
-        boolean needsSchedule = message.delayMs() > 0 && !hasDelays(queue.options()) && !inTransaction;
-        ByteBuffer scheduled = needsSchedule ? scheduled(container, message) : null;
+        boolean needsSchedule = message.delayMs() > 0 && !hasDelays(queue.options());
+        boolean maySchedule = !inTransaction && Partitions.numberIn(to.queue().group()) == Partitions.ALL;
+        ByteBuffer scheduled = needsSchedule && maySchedule ? scheduled(container, message) : null;
         return scheduled == null ? stored : scheduled;
     }
 
@@ -56,6 +61,12 @@ final class QueueSend {
 
     private static void noteIgnored(ArrivedMessage message, QueueOptions options) {
         MessageSettings settings = message.settings();
+        if (message.exchangeDelayMs() > 0) {
+            settings.property("x-delay without a delayed exchange");
+        }
+        if (hasDelays(options) && message.expiresBeforeItIsDue()) {
+            settings.field("ttl that ends before the delay");
+        }
         if (message.hasGroup()
                 && options.get(QueueOption.FORM) == GroupForm.WORK
                 && !options.get(QueueOption.ORDER_BY_KEY)) {

@@ -14,6 +14,7 @@ import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.frame.Replied;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
@@ -276,6 +277,31 @@ final class AmqpConnectionTest {
         assertThat(rig.ignoredSettings()).containsExactly("delayMs in a stream or state queue on amqp/log");
     }
 
+    @ParameterizedTest
+    @CsvSource({"amqp~0/log", "amqp~1/log"})
+    void storesADelayedMessageForOnePartitionOfAStreamAtOnce(String address) {
+        rig.admin.makeQueue("amqp/log", Map.of("form", "stream", "partitions", 2L));
+        attachSender(address);
+        transfer(SENDER, null, new ApplicationProperties(Map.of(DELAY, 1_000)));
+        assertThat(outcome()).isInstanceOf(Accepted.class);
+        assertThat(rig.deferred("amqp/log").scheduled()).isZero();
+        assertThat(rig.ignoredSettings()).containsExactly("delayMs in a stream or state queue on amqp/log");
+    }
+
+    @Test
+    void reportsDelaysThatCannotWork() {
+        attachSender(AdapterRig.JOBS);
+        Header shortLife = new Header().setTimeToLive(500);
+        transfer(SENDER, null, shortLife, new ApplicationProperties(Map.of(DELAY, 1_000, "x-delay", -5)));
+        assertThat(rig.ignoredSettings()).isEmpty();
+        transfer(SENDER, null, shortLife, new ApplicationProperties(Map.of("x-opt-delivery-delay", 1_000)));
+        transfer(SENDER, null, new ApplicationProperties(Map.of("x-delay", 1_000)));
+        assertThat(rig.ignoredSettings())
+                .containsExactly(
+                        "ttl that ends before the delay on amqp/jobs",
+                        "x-delay without a delayed exchange on amqp/jobs");
+    }
+
     @Test
     void reportsTheFieldsOfAcceptedMessagesThatTheirQueueIgnores() {
         attachSender(AdapterRig.JOBS);
@@ -509,7 +535,7 @@ final class AmqpConnectionTest {
         transfer(SENDER, transactionId, new Data(new byte[BODY_BYTES]));
     }
 
-    private void transfer(int handle, @Nullable Binary transactionId, Object body) {
+    private void transfer(int handle, @Nullable Binary transactionId, Object... sections) {
         Transfer transfer = new Transfer()
                 .setHandle(handle)
                 .setDeliveryTag(new byte[] {(byte) sentCount})
@@ -517,7 +543,11 @@ final class AmqpConnectionTest {
         if (transactionId != null) {
             transfer.setState(new TransactionalState().setTxnId(transactionId));
         }
-        frame(0, amqp.encode(transfer), amqp.encode(body));
+        frame(
+                0,
+                Stream.concat(Stream.of(transfer), Stream.of(sections))
+                        .map(amqp::encode)
+                        .toArray(byte[][]::new));
     }
 
     private DeliveryState outcome() {

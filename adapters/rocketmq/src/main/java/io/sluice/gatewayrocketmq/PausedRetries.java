@@ -1,6 +1,5 @@
 package io.sluice.gatewayrocketmq;
 
-import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.StoredForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.Directory;
@@ -25,22 +24,12 @@ final class PausedRetries {
 
     /** Returns whether the read must stop before this message. */
     boolean stopsAt(ByteBuffer messages, int at) {
-        String topic = StoredForm.retryTopic(messages, at);
-        stopped = !topic.isEmpty() && isPaused(topic);
+        QueueView origin = Topics.queueNamed(directory, tenantId, home, StoredForm.retryTopic(messages, at));
+        stopped = origin != null && origin.options().get(QueueOption.PAUSED);
         return stopped;
     }
 
     boolean hasStopped() {
         return stopped;
-    }
-
-    private boolean isPaused(String topic) {
-        try {
-            QueueView queue = directory.queuesOf(tenantId, home).get(Topics.queueOf(topic));
-            return queue != null && queue.options().get(QueueOption.PAUSED);
-        } catch (Declined invalidName) {
-            // A client can set the property to any text.
-            return false;
-        }
     }
 }

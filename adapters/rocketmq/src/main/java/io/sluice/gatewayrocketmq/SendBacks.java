@@ -44,7 +44,7 @@ record SendBacks(RocketLink link, Topics topics, Sends sends) {
             String target = (isDead ? Topics.DEAD_LETTER_PREFIX : Topics.RETRY_PREFIX) + group;
             long delayMs = Delays.ofLevelMs(level > 0 ? level : (long) FIRST_LEVEL + message.reconsumeTimes());
             topics.requirePublish(target);
-            return sends.holding(List.of(message), topics.getOrCreate(target))
+            return sends.holding(List.of(message), topics.targetOf(message, target))
                     .compose(topic -> isDead
                             ? sends.append(topic, /* partition= */ 0, List.of(message.retried()), /* oneWay= */ false)
                                     .map(Response.OK)

@@ -156,7 +156,7 @@ final class Sends {
         Future<String> chosen = Topics.isRetry(name)
                 ? retryTarget(name, messages.get(0), request.maxRetries())
                 : Future.succeededFuture(name);
-        Future<Topic> found = chosen.compose(topics::getOrCreate);
+        Future<Topic> found = chosen.compose(each -> topics.targetOf(messages.get(0), each));
         if (!found.failed()) {
             groups.settings.checkSend(request, messages, found.result());
         }

@@ -3,14 +3,19 @@ package io.sluice.gatewayrocketmq;
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.session.QueueCreation;
 import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.gatewayrocketmq.wire.MessageProperties;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.gatewayrocketmq.wire.RocketMessage;
+import io.sluice.metrics.SettingScope;
+import io.sluice.metrics.SettingTable;
 import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
+import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -53,6 +58,8 @@ final class Topics {
     static final String TEMPLATE = "TBW102";
 
     private static final int READ_AND_WRITE = 6;
+
+    private static final SettingScope OPTIONS = SettingTable.ROCKETMQ.scope("queue option");
 
     final String home;
 
@@ -192,6 +199,41 @@ final class Topics {
 
     /** Creates a missing topic if the key may manage it. The futures for one name complete in order. */
     Future<Topic> getOrCreate(String name) {
+        return getOrCreate(name, /* keepsUnacked= */ false);
+    }
+
+    /**
+     * Returns the topic to which a message is sent, like {@link #getOrCreate(String)}. A retry replaces a message that
+     * its group has passed, so a new retry topic takes {@code keepUnacked} from that message's topic. An existing one
+     * without the option is reported.
+     */
+    Future<Topic> targetOf(RocketMessage message, String name) {
+        QueueView origin = isRetry(name) ? originOf(message) : null;
+        if (origin == null || !origin.options().get(QueueOption.KEEP_UNACKED)) {
+            return getOrCreate(name);
+        }
+        return getOrCreate(name, /* keepsUnacked= */ true).onSuccess(retries -> {
+            if (!retries.first().options().get(QueueOption.KEEP_UNACKED)) {
+                link.core.reportIgnored(OPTIONS.ignored("keepUnacked for retries"), home + "/" + retries.queue());
+            }
+        });
+    }
+
+    private @Nullable QueueView originOf(RocketMessage retry) {
+        return queueNamed(link.loop.node.directory(), tenantId(), home, retry.property(MessageProperties.RETRY_TOPIC));
+    }
+
+    /** Returns the queue of the topic that a message's property names, or null. */
+    static @Nullable QueueView queueNamed(Directory directory, long tenantId, String home, String topic) {
+        try {
+            return topic.isEmpty() ? null : directory.queuesOf(tenantId, home).get(queueOf(topic));
+        } catch (Declined invalidName) {
+            // A client can set the property to any text.
+            return null;
+        }
+    }
+
+    private Future<Topic> getOrCreate(String name, boolean keepsUnacked) {
         Future<Topic> earlier = pending.get(name);
         if (earlier != null) {
             return earlier;
@@ -200,7 +242,7 @@ final class Topics {
         if (topic != null || name.equals(TEMPLATE) || !permissions().mayManage(home, queueOf(name))) {
             return Future.succeededFuture(topic == null ? get(name) : topic);
         }
-        QueueCreation creation = creationOf(name);
+        QueueCreation creation = creationOf(name, keepsUnacked);
         Future<Topic> created = link.loop
                 .control
                 .run(link.gateway, queueOf(name), CREATE_WAIT_MS, () -> create(name, creation))
@@ -229,25 +271,22 @@ final class Topics {
         return isForFailures(name) ? 1 : NEW_PARTITIONS;
     }
 
-    private QueueCreation creationOf(String name) {
+    private QueueCreation creationOf(String name, boolean keepsUnacked) {
         QueueAddress address = new QueueAddress(home, queueOf(name));
         Map<String, @Nullable String> labels = new HashMap<>(Map.of(ClientDeclaration.ROCKETMQ_MARK, "created"));
         if (isForFailures(name)) {
             labels.put(ClientDeclaration.RETRY_TOPIC, "created");
         }
-        QueueAdmin.Settings settings = new QueueAdmin.Settings(
-                Map.of(
-                        QueueOption.FORM.label(),
-                        GroupForm.STREAM.label(),
-                        QueueOption.ALIAS.label(),
-                        MappedNames.alias(plainName(name)),
-                        QueueOption.PARTITIONS.label(),
-                        (long) newPartitions(name),
-                        QueueOption.MAX_MESSAGES.label(),
-                        ENDLESS_MESSAGES,
-                        QueueOption.MAX_AGE_MS.label(),
-                        NEW_RETENTION_MS),
-                labels);
+        Map<String, Object> options = new HashMap<>();
+        options.put(QueueOption.FORM.label(), GroupForm.STREAM.label());
+        options.put(QueueOption.ALIAS.label(), MappedNames.alias(plainName(name)));
+        options.put(QueueOption.PARTITIONS.label(), (long) newPartitions(name));
+        options.put(QueueOption.MAX_MESSAGES.label(), ENDLESS_MESSAGES);
+        options.put(QueueOption.MAX_AGE_MS.label(), NEW_RETENTION_MS);
+        if (keepsUnacked) {
+            options.put(QueueOption.KEEP_UNACKED.label(), true);
+        }
+        QueueAdmin.Settings settings = new QueueAdmin.Settings(options, labels);
         RocketNode node = link.loop.node;
         return new QueueCreation(node.directory(), node.admin(), link.gateway.caller(), address, settings);
     }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
+import io.sluice.protocol.QueueOption;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Which settings of RocketMQ's clients are reported as having no effect. */
@@ -76,6 +78,34 @@ class ClientSettingsTest {
         assertThat(rig.node.ignoredSettings())
                 .hasSize(6)
                 .allMatch(report -> report.endsWith(" with a consumer group on signed/t"));
+    }
+
+    @Test
+    void aNewRetryTopicKeepsUnackedMessagesIfTheTopicDoes() {
+        client.send("a");
+        sendBack("early");
+        rig.node.admin.redefine(RocketRig.STREAM, Map.of("form", "stream", "keepUnacked", true));
+        sendBack("late");
+        client.send("a copy", "topic=%RETRY%own", "properties=RETRY_TOPIC\u0001t");
+        assertThat(Stream.of("early", "late", "own"))
+                .extracting(group -> rig.node
+                        .tenants
+                        .tenant(AdapterRig.ACME)
+                        .queuesOf("signed")
+                        .get("retry." + group)
+                        .options()
+                        .get(QueueOption.KEEP_UNACKED))
+                .containsExactly(false, true, true);
+        assertThat(rig.node.ignoredSettings()).isEmpty();
+
+        sendBack("early");
+        assertThat(rig.node.ignoredSettings()).containsExactly("keepUnacked for retries on signed/retry.early");
+    }
+
+    private void sendBack(String group) {
+        String[] fields = {"group=" + group, "originTopic=t", "offset=0"};
+        assertThat(client.ask(RequestCode.CONSUMER_SEND_MSG_BACK, "", fields).getCode())
+                .isZero();
     }
 
     private void queryOffset() {

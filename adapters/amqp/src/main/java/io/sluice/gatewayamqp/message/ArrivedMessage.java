@@ -269,6 +269,22 @@ public final class ArrivedMessage {
         return ByteBuffer.wrap(bytes).limit(bodyEnd).position(firstBodySection < 0 ? bodyEnd : firstBodySection);
     }
 
+    /** Returns the delay that an exchange of the type {@code x-delayed-message} would give the message, or 0. */
+    public long exchangeDelayMs() {
+        return DelayHeader.delayMs(headers);
+    }
+
+    public boolean expiresBeforeItIsDue() {
+        return ttlMs > 0 && storedTtlMs() <= delay.delayMs();
+    }
+
+    /** ActiveMQ's delay postpones the TTL. A scheduled message's TTL begins only when it is due. */
+    private long storedTtlMs() {
+        return activeMqDelay == null || ttlMs <= 0 || scheduled
+                ? ttlMs
+                : Math.min(ttlMs + activeMqDelay.delayMs(), MessageValidator.MAX_DURATION_MS);
+    }
+
     /** Returns the stored form. @throws AmqpFault if it exceeds a bound of key, headers or times */
     public ByteBuffer stored(long containerHash) {
         int before = bodyStart - keptStart - (activeMqDelay == null ? 0 : activeMqDelay.sizeBytes());
@@ -278,21 +294,17 @@ public final class ArrivedMessage {
                 .put((byte) (durable ? 1 : 0))
                 .put((byte) (priority < 0 ? DEFAULT_PRIORITY : priority));
         origin.putInt(before);
-        long storedTtlMs = ttlMs;
         if (activeMqDelay == null) {
             origin.put(bytes, keptStart, before);
         } else {
             activeMqDelay.copyWithout(bytes, keptStart, bodyStart, expiryAt, origin);
-            if (ttlMs > 0 && !scheduled) {
-                storedTtlMs = Math.min(ttlMs + activeMqDelay.delayMs(), MessageValidator.MAX_DURATION_MS);
-            }
         }
         origin.put(bytes, bodyEnd, end - bodyEnd);
         Message message = new Message(
                 Arrays.copyOfRange(bytes, bodyStart, bodyEnd),
                 key,
                 headers,
-                storedTtlMs,
+                storedTtlMs(),
                 scheduled ? Message.QUEUE_DELAY : delay.delayMs(),
                 Math.min(priority, bounds.maxPriority()),
                 Message.NOT_COMPRESSED,

@@ -73,7 +73,7 @@ public final class FetchCall {
         TopicLookup lookup = client.topics();
         byName.forEach((name, partitions) -> resolve(lookup.find(name, TopicAccess.CONSUME), partitions));
         byId.forEach((id, partitions) -> resolve(history.find(lookup, id), partitions));
-        ClientSettings.checkRack(client, polled.isEmpty() ? "" : in.string("rackId"));
+        ClientSettings.checkRack(client, polled.isEmpty() ? null : in.nullableString("rackId"));
         int waitMs = minBytes > 1 ? maxWaitMs : history.waitMs(maxWaitMs);
         Peer peer = client.peer();
         StreamReader reader = client.gateway().core.streams();

@@ -8,6 +8,7 @@ import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.tenantmanager.api.QueueView;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Reports the settings of a consumer that its requests reveal, and that have no effect. Stateless. */
 public final class ClientSettings {
@@ -20,8 +21,8 @@ public final class ClientSettings {
     private ClientSettings() {}
 
     /** @param rack of a Fetch; empty for none */
-    public static void checkRack(KafkaClient client, String rack) {
-        if (!rack.isEmpty()) {
+    public static void checkRack(KafkaClient client, @Nullable String rack) {
+        if (rack != null && !rack.isEmpty()) {
             client.gateway().core.reportIgnored(SETTINGS.ignored("client.rack"), "");
         }
     }
