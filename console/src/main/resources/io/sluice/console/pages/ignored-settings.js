@@ -40,7 +40,7 @@ function bySetting(rows) {
 function section(rows) {
   const [{ protocol, scope, setting, remedy }] = rows;
   return html`<section>
-    <h3><bdi class="name">${setting}</bdi> <span class="faint">${protocol}: ${scope}</span></h3>
+    <h3><bdi class="name">${setting || "(no name)"}</bdi> <span class="faint">${protocol}: ${scope}</span></h3>
     <p>${remedy}</p>
     ${ui.table(COLUMNS, rows)}
   </section>`;
@@ -64,6 +64,6 @@ export function ignoredSettings({ tenant }) {
  */
 export function ignoredNotice(tenant) {
   const found = bySetting(reportsOf(tenant).data?.settings ?? []).length;
-  return found === 0 ? nothing : html`<section class="finding warning"><div>Clients have sent
+  return found === 0 ? nothing : html`<section class="finding warning"><div>This tenant uses
     <a href="#tenant/${tenant}/ignored-settings">${several(found, "setting")} without effect</a>.</div></section>`;
 }
