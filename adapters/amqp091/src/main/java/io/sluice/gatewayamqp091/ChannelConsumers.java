@@ -33,6 +33,7 @@ final class ChannelConsumers {
     private final RabbitChannel channel;
     private final RabbitSession session;
     private final GlobalPrefetch global = new GlobalPrefetch();
+    private final BlockedConsumers blocked;
     private final Map<String, RabbitConsumer> byTag = new HashMap<>();
     /** Also the cancelled ones that still have unacked messages. */
     private final Set<RabbitConsumer> open = new LinkedHashSet<>();
@@ -48,6 +49,7 @@ final class ChannelConsumers {
     ChannelConsumers(RabbitChannel channel) {
         this.channel = channel;
         this.session = channel.session;
+        this.blocked = new BlockedConsumers(channel);
         this.rejects = new BufferedRejects(channel);
     }
 
@@ -58,6 +60,7 @@ final class ChannelConsumers {
         if (isGlobal || session.connection.handshake.qosIsGlobal()) {
             global.set(orAny(count));
             byTag.values().forEach(this::applyLimits);
+            unblockIfRoom();
             deliver();
         } else {
             prefetchCount = count;
@@ -196,6 +199,7 @@ final class ChannelConsumers {
     /** The gateway has closed a consumer. One that the shard gave up is replaced without the client's help. */
     void closed(RabbitConsumer consumer, ErrorCode code) {
         open.remove(consumer);
+        blocked.forget(consumer);
         lostCount += code == ErrorCode.NOT_FOUND ? 0 : 1;
         String tag = consumer.request().tag();
         if (!consumer.equals(byTag.get(tag)) || !channel.takesDeliveries()) {
@@ -253,19 +257,43 @@ final class ChannelConsumers {
 
     void countUnacked(long change) {
         unackedCount += change;
+        unblockIfRoom();
+    }
+
+    private void unblockIfRoom() {
+        if (unackedCount < global.count()) {
+            blocked.unblockAll();
+        }
+    }
+
+    private boolean isFullFor(boolean noAck) {
+        return unackedCount >= global.count() && !isExempt(noAck);
+    }
+
+    /** Returns the consumers whose deliveries wait for the global prefetch. */
+    List<RabbitConsumer> waitingForPrefetch() {
+        return due.stream()
+                .filter(consumer -> channel.takesDeliveries()
+                        && isFullFor(consumer.request().noAck()))
+                .toList();
+    }
+
+    boolean hasTimedOutConsumer() {
+        return open.stream().anyMatch(RabbitConsumer::isTimedOut);
     }
 
     /** Whether the prefetch and the socket allow one more delivery. */
     boolean mayDeliver(boolean noAck) {
-        return channel.takesDeliveries()
-                && (isExempt(noAck) || unackedCount < global.count())
-                && session.isWritableFor(this);
+        return channel.takesDeliveries() && !isFullFor(noAck) && session.isWritableFor(this);
     }
 
     void due(RabbitConsumer consumer, boolean isDue) {
         due.remove(consumer);
         if (isDue) {
             due.add(consumer);
+            if (isFullFor(consumer.request().noAck())) {
+                blocked.watch();
+            }
         }
     }
 
@@ -275,6 +303,8 @@ final class ChannelConsumers {
             for (RabbitConsumer consumer : List.copyOf(due)) {
                 if (mayDeliver(consumer.request().noAck())) {
                     consumer.deliver();
+                } else if (isFullFor(consumer.request().noAck())) {
+                    blocked.watch();
                 }
             }
         }

@@ -146,6 +146,28 @@ final class RabbitConsumer {
         session.writer.deliver(channel.number, request.tag(), tag, run.deliveryCount() > 1, message);
     }
 
+    boolean isTimedOut() {
+        return source.isTimedOut();
+    }
+
+    /**
+     * Releases the waiting deliveries, and takes no more until {@link #unblock}.
+     *
+     * @return false if it has unacked messages or is ending, and therefore stays as it is
+     */
+    boolean block() {
+        if (unackedCount > 0 || leaving) {
+            return false;
+        }
+        source.setBlocked(true);
+        releaseHeld();
+        return true;
+    }
+
+    void unblock() {
+        source.setBlocked(false);
+    }
+
     private void releaseHeld() {
         while (!held.isEmpty()) {
             Delivery<?> first = held.takeRun();

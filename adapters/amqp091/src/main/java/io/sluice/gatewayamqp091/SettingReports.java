@@ -136,6 +136,10 @@ record SettingReports(ClientConnection connection, VirtualHost host) {
             IgnoredSetting ignored;
             if (name.equals(ConsumeRequest.STREAM_OFFSET) && !host.isStream(queue)) {
                 ignored = CONSUMER.ignored(name + " without a stream");
+            } else if (name.equals("x-priority")
+                    && host.isStream(queue)
+                    && !Long.valueOf(0).equals(value)) {
+                ignored = CONSUMER.ignored(name + " with a stream");
             } else {
                 ignored = CONSUMER.ignored(nameOf(name, arguments), value);
             }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumer timeouts, and the reports of arguments that have no effect. */
@@ -90,6 +91,59 @@ final class ChannelSettingsTest extends RabbitClientFixture {
 
         rig.passEverywhere(4_000);
         call(new Basic.Get(0, "split", true), Basic.GetOk.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, shared, 0", "1, shared, 30000", "1, single, 30000", "2, shared, 0", "2, single, 30000"})
+    void aChannelThatALateMessageFillsTakesNothingFromItsOtherQueues(long partitions, String mode, long timeoutMs)
+            throws IOException {
+        declare("timed", Map.of(TIMEOUT, 2_000));
+        rig.admin.makeQueue(
+                "amqp/other", Map.of("partitions", partitions, "consumerMode", mode, "ackTimeoutMs", timeoutMs));
+        call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
+        consumeWith("timed", Map.of());
+        consumeWith("other", Map.of("x-priority", 1));
+        publish("timed", 1);
+        next(Basic.Deliver.class);
+        rig.passEverywhere(3_000);
+
+        RabbitClientFixture healthy = new RabbitClientFixture(rig) {};
+        healthy.openChannel();
+        healthy.call(new Basic.Consume(0, "other", "c", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        publish("other", 3);
+        rig.passEverywhere(2_500);
+        for (int i = 0; i < 3; i++) {
+            healthy.send(1, new Basic.Ack(healthy.next(Basic.Deliver.class).getDeliveryTag(), false));
+            rig.passEverywhere(100);
+        }
+        assertThat(socket.in.readableBytes()).isZero();
+
+        call(new Basic.Cancel("timed", false), Basic.CancelOk.class);
+        send(1, new Basic.Ack(1, false));
+        rig.passEverywhere(500);
+        publish("other", 1);
+        rig.passEverywhere(500);
+        assertThat(next(Basic.Deliver.class).getConsumerTag()).isEqualTo("other");
+        assertThat(healthy.socket.in.readableBytes()).isZero();
+    }
+
+    @Test
+    void aMessageThatTheChannelCouldNotTakeDoesNotFail() throws IOException {
+        rig.admin.makeQueue("amqp/" + QueueOption.DEFAULT_DEAD_LETTER_QUEUE, Map.of("partitions", 2L));
+        rig.admin.makeQueue(
+                "amqp/split",
+                Map.of("partitions", 2L, "ackTimeoutMs", 2_000L, "maxDeliveries", 1L, "poison", "dead-letter"));
+        call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
+        consumeWith("jobs", Map.of());
+        consumeWith("split", Map.of());
+        publish("jobs", 1);
+        next(Basic.Deliver.class);
+        publish("split", 1);
+        rig.passEverywhere(70_000);
+        call(new Basic.Get(0, QueueOption.DEFAULT_DEAD_LETTER_QUEUE, true), Basic.GetEmpty.class);
+        send(1, new Basic.Ack(1, false));
+        rig.passEverywhere(500);
+        send(1, new Basic.Ack(next(Basic.Deliver.class).getDeliveryTag(), false));
     }
 
     @Test
@@ -203,13 +257,14 @@ final class ChannelSettingsTest extends RabbitClientFixture {
     @Test
     void reportsArgumentsAndFlagsOfConsumers() throws IOException {
         declare("log", Map.of("x-queue-type", "stream"));
-        consumeWith("log", Map.of("x-stream-offset", "first", "x-stream-filter", "eu", "x-odd", 1));
+        consumeWith("log", Map.of("x-stream-offset", "first", "x-stream-filter", "eu", "x-odd", 1, "x-priority", 1));
         consumeWith("jobs", Map.of("x-stream-offset", "first", "x-priority", 1));
         call(new Basic.Consume(0, "jobs", "", true, false, false, false, Map.of()), Basic.ConsumeOk.class);
         assertThat(rig.ignoredSettings())
                 .containsExactly(
                         "no-local on amqp/jobs",
                         "x-odd on amqp/log",
+                        "x-priority with a stream on amqp/log",
                         "x-stream-filter on amqp/log",
                         "x-stream-offset without a stream on amqp/jobs");
     }

@@ -56,6 +56,12 @@ public interface ConsumerControl {
         boolean isTimedOut();
 
         /**
+         * Treats the consumer as timed out, without an event, or lets it recover. It is blocked while the late message
+         * of another consumer fills a prefetch that both share. A block reaches the shard with the next settlement.
+         */
+        void setBlocked(boolean blocked);
+
+        /**
          * Returns whether the consumer got this message after it had recovered from a timeout. Its timeout then counts
          * as a failure even if the client has settled nothing, so that a poison message becomes a dead letter.
          */

@@ -115,6 +115,11 @@ public final class AckTimeout implements AckTiming {
         return recovery.isTimedOut();
     }
 
+    @Override
+    public void setBlocked(boolean blocked) {
+        recovery.setBlocked(blocked);
+    }
+
     /** Interprets an ACK or NACK as a timeout or as a recovery. Call it before the settlement is passed on. */
     public void onSettling(Outcome outcome, ReturnReason reason, Ranges tags) {
         recovery.onSettling(outcome, reason, tags, writtenTag);
@@ -161,7 +166,8 @@ public final class AckTimeout implements AckTiming {
             scope.link.ackOverdue(owner.handle(), tag);
             return;
         }
-        boolean again = recovery.isTimedOut() || (timer.isSilent() && !isRetry(tag));
+        // A message that the client was never sent must not count as failed.
+        boolean again = recovery.isTimedOut() || tag > writtenTag || (timer.isSilent() && !isRetry(tag));
         ReturnReason reason = again ? ReturnReason.TIMED_OUT_AGAIN : ReturnReason.TIMED_OUT;
         long timeoutMs = timer.timeoutMs();
         recovery.timeOut(TimeoutState.SILENT);

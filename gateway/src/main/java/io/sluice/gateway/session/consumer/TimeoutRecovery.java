@@ -72,6 +72,19 @@ public final class TimeoutRecovery {
         if (!isTimedOut()) {
             scope.loop.node().meters().recordAckTimeout(scope.principal, queue.address());
         }
+        enter(newState);
+    }
+
+    /** Changes the state without an event, because another consumer of the client has timed out or recovered. */
+    void setBlocked(boolean blocked) {
+        if (!blocked) {
+            recover();
+        } else if (!isTimedOut()) {
+            enter(TimeoutState.RESPONSIVE);
+        }
+    }
+
+    private void enter(TimeoutState newState) {
         if (scope.clusterAllows(FormatFeature.TIMED_OUT_CONSUMERS)) {
             state = newState;
             retryMs = NO_RETRY;

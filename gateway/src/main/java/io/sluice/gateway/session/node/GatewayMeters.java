@@ -95,8 +95,9 @@ public final class GatewayMeters {
     public void recordAckTimeout(Principal client, String address) {
         String queue = Partitions.plain(address);
         String text = "A consumer of " + queue + " with API key " + client.keyName() + " has missed its ack timeout, so"
-                + " the message was requeued, and a late ack is ignored. Restart the consumer if it hangs. Otherwise,"
-                + " set the queue's ackTimeoutMs, and any ack timeout of the consumer itself, above the longest job.";
+                + " the message was requeued, and a late ack is ignored. The consumer gets no further messages until it"
+                + " settles one. Restart the consumer if it hangs. Otherwise, set the queue's ackTimeoutMs, and any ack"
+                + " timeout of the consumer itself, above the longest job.";
         report(Kind.CONSUMER_HUNG, client.tenant(), queue, text);
     }
 

@@ -122,6 +122,11 @@ public final class AdapterConsumer {
         return control().map(core -> core.ackTiming().isTimedOut()).orElse(false);
     }
 
+    /** See {@link ConsumerControl.AckTiming#setBlocked}. */
+    public void setBlocked(boolean blocked) {
+        control().ifPresent(core -> core.ackTiming().setBlocked(blocked));
+    }
+
     /** See {@link ConsumerControl.AckTiming#isRetry}. */
     public boolean isRetry(long tag) {
         return control().map(core -> core.ackTiming().isRetry(tag)).orElse(false);

@@ -1,0 +1,61 @@
+package io.sluice.gatewayamqp091;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The consumers that wait for their channel's global prefetch while another consumer of the channel has timed out.
+ *
+ * <p>A late message fills that prefetch until the client settles it, but no shard counts it any longer. So shards
+ * deliver messages that the channel cannot take. Such a consumer releases them, and counts as timed out until the
+ * prefetch has room. A consumer with unacked messages of its own is left to its own ack timeout.
+ */
+final class BlockedConsumers {
+    /** A client that still works often settles a message within this time. */
+    private static final int WAIT_MS = 1_000;
+
+    private final RabbitChannel channel;
+    private final List<RabbitConsumer> blocked = new ArrayList<>();
+    private boolean armed;
+
+    BlockedConsumers(RabbitChannel channel) {
+        this.channel = channel;
+    }
+
+    /** Call it when a delivery waits for the full prefetch. */
+    void watch() {
+        if (!armed) {
+            armed = true;
+            channel.session.gateway.after(WAIT_MS, this::check);
+        }
+    }
+
+    private void check() {
+        armed = false;
+        List<RabbitConsumer> waiting = channel.consumers.waitingForPrefetch();
+        if (waiting.isEmpty()) {
+            return;
+        }
+        if (channel.consumers.hasTimedOutConsumer()) {
+            for (RabbitConsumer consumer : waiting) {
+                if (consumer.block() && !blocked.contains(consumer)) {
+                    blocked.add(consumer);
+                }
+            }
+        }
+        watch();
+    }
+
+    /** Call it when the prefetch has room. */
+    void unblockAll() {
+        if (!blocked.isEmpty()) {
+            List<RabbitConsumer> all = List.copyOf(blocked);
+            blocked.clear();
+            all.forEach(RabbitConsumer::unblock);
+        }
+    }
+
+    void forget(RabbitConsumer consumer) {
+        blocked.remove(consumer);
+    }
+}
