@@ -125,6 +125,10 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
         if (labels.containsKey(ROCKETMQ_MARK) && !fileLabels.contains(ROCKETMQ_MARK)) {
             kept.options.addAll(OF_ROCKETMQ);
             kept.labels.add(ROCKETMQ_MARK);
+            // A retry topic inherits it from its topic.
+            if (address.contains("/retry.")) {
+                kept.options.add(QueueOption.KEEP_UNACKED.label());
+            }
         }
         if (address.equals("mqtt/topics") && options.get(QueueOption.KEY_SYNTAX) == KeySyntax.MQTT) {
             kept.options.addAll(labelsOf(QueueOption.FORM, QueueOption.KEY_SYNTAX));

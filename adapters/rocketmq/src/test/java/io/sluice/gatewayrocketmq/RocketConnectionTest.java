@@ -64,7 +64,11 @@ class RocketConnectionTest {
 
         assertThat(ClientDeclaration.kept("signed/fresh", stream.options(), stream.labels(), Map.of(), Set.of())
                         .options())
-                .contains("form", "maxAgeMs", "maxMessages");
+                .contains("form", "maxAgeMs", "maxMessages")
+                .doesNotContain("keepUnacked");
+        assertThat(ClientDeclaration.kept("signed/retry.g", stream.options(), stream.labels(), Map.of(), Set.of())
+                        .options())
+                .contains("keepUnacked");
     }
 
     @Test
