@@ -4,15 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The consumers that wait for their channel's global prefetch while another consumer of the channel has timed out.
+ * The consumers that wait for their channel's global prefetch while late messages alone fill it.
  *
  * <p>A late message fills that prefetch until the client settles it, but no shard counts it any longer. So shards
  * deliver messages that the channel cannot take. Such a consumer releases them, and counts as timed out until the
  * prefetch has room. A consumer with unacked messages of its own is left to its own ack timeout.
  */
 final class BlockedConsumers {
-    /** A client that still works often settles a message within this time. */
-    private static final int WAIT_MS = 1_000;
+    private static final int CHECK_INTERVAL_MS = 1_000;
 
     private final RabbitChannel channel;
     private final List<RabbitConsumer> blocked = new ArrayList<>();
@@ -26,7 +25,7 @@ final class BlockedConsumers {
     void watch() {
         if (!armed) {
             armed = true;
-            channel.session.gateway.after(WAIT_MS, this::check);
+            channel.session.gateway.after(CHECK_INTERVAL_MS, this::check);
         }
     }
 
@@ -36,9 +35,9 @@ final class BlockedConsumers {
         if (waiting.isEmpty()) {
             return;
         }
-        if (channel.consumers.hasTimedOutConsumer()) {
+        if (channel.consumers.isFilledByLateMessages()) {
             for (RabbitConsumer consumer : waiting) {
-                if (consumer.block() && !blocked.contains(consumer)) {
+                if (consumer.block()) {
                     blocked.add(consumer);
                 }
             }

@@ -278,8 +278,11 @@ final class ChannelConsumers {
                 .toList();
     }
 
-    boolean hasTimedOutConsumer() {
-        return open.stream().anyMatch(RabbitConsumer::isTimedOut);
+    /** Returns whether the messages of consumers that have timed out or ended fill the global prefetch alone. */
+    boolean isFilledByLateMessages() {
+        long workingCount =
+                open.stream().mapToLong(RabbitConsumer::workingCount).sum();
+        return unackedCount - workingCount >= global.count();
     }
 
     /** Whether the prefetch and the socket allow one more delivery. */

@@ -44,6 +44,7 @@ final class RabbitConsumer {
 
     private boolean cancelled;
     private boolean muted;
+    private boolean blocked;
     private boolean leaving;
     private boolean lost;
 
@@ -99,6 +100,9 @@ final class RabbitConsumer {
     }
 
     void deliver() {
+        if (blocked) {
+            releaseHeld();
+        }
         while (!held.isEmpty() && mayDeliver()) {
             Delivery<?> next = held.first();
             Reservation room = Reservation.forOutput(
@@ -146,8 +150,9 @@ final class RabbitConsumer {
         session.writer.deliver(channel.number, request.tag(), tag, run.deliveryCount() > 1, message);
     }
 
-    boolean isTimedOut() {
-        return source.isTimedOut();
+    /** Returns the number of its unacked messages, or 0 if it has timed out. */
+    long workingCount() {
+        return source.isTimedOut() ? 0 : unackedCount;
     }
 
     /**
@@ -159,13 +164,18 @@ final class RabbitConsumer {
         if (unackedCount > 0 || leaving) {
             return false;
         }
+        blocked = true;
         source.setBlocked(true);
         releaseHeld();
         return true;
     }
 
+    /** Waits for the releases, since a delivery that is still on its way would overtake the released ones. */
     void unblock() {
-        source.setBlocked(false);
+        source.applied().onComplete(done -> {
+            blocked = false;
+            source.setBlocked(false);
+        });
     }
 
     private void releaseHeld() {

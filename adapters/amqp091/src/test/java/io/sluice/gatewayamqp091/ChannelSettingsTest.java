@@ -16,6 +16,8 @@ import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RabbitArguments;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +127,50 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         rig.passEverywhere(500);
         assertThat(next(Basic.Deliver.class).getConsumerTag()).isEqualTo("other");
         assertThat(healthy.socket.in.readableBytes()).isZero();
+    }
+
+    @Test
+    void aChannelThatStillWorksServesItsOtherQueuesInTurn() throws IOException {
+        declare("timed", Map.of(TIMEOUT, 2_000));
+        declare("busy", Map.of());
+        call(new Basic.Qos(0, 2, true), Basic.QosOk.class);
+        for (String queue : List.of("timed", "busy", "jobs")) {
+            consumeWith(queue, Map.of());
+        }
+        publish("timed", 1);
+        next(Basic.Deliver.class);
+        publish("busy", 10);
+        rig.passEverywhere(3_000);
+        publish("jobs", 1);
+        List<String> served = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            Basic.Deliver delivery = next(Basic.Deliver.class);
+            served.add(delivery.getConsumerTag());
+            rig.passEverywhere(3_000);
+            send(1, new Basic.Ack(delivery.getDeliveryTag(), false));
+        }
+        assertThat(served).contains("jobs");
+    }
+
+    @Test
+    void aChannelThatAMessageOfAReplacedConsumerFillsTakesNothing() throws IOException {
+        declare("timed", Map.of(TIMEOUT, 2_000));
+        call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
+        Basic.Consume exclusive = new Basic.Consume(0, "timed", "c", false, false, true, false, Map.of());
+        call(exclusive, Basic.ConsumeOk.class);
+        consumeWith("jobs", Map.of());
+        publish("timed", 1);
+        next(Basic.Deliver.class);
+        rig.passEverywhere(3_000);
+        RabbitClientFixture successor = new RabbitClientFixture(rig) {};
+        successor.openChannel();
+        successor.call(exclusive, Basic.ConsumeOk.class);
+        publish("jobs", 1);
+        rig.passEverywhere(2_500);
+        assertThat(rig.jobs().ready()).isOne();
+        send(1, new Basic.Ack(1, false));
+        rig.passEverywhere(500);
+        assertThat(next(Basic.Deliver.class).getConsumerTag()).isEqualTo("jobs");
     }
 
     @Test
