@@ -34,9 +34,13 @@ run_mypy() {
 
 # tsc also checks what a file imports, so this drops its findings in exempt files.
 run_tsc() {
-  local found
-  found=$(tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --pretty false --target es2022 --module preserve \
-    --moduleDetection force --baseUrl "$NPM" --typeRoots "$NPM/@types" --types node "$@" 2>&1) && return
+  local found project=target/tools/tsconfig.json
+  # Only a configuration file can say where the linters' own packages are.
+  node -e 'const [npm, ...files] = process.argv.slice(1);
+    console.log(JSON.stringify({ compilerOptions: { paths: { "*": [npm + "/*"] } },
+      files: files.map((file) => path.resolve(file)) }))' "$NPM" "$@" >"$project"
+  found=$(tsc --project "$project" --noEmit --allowJs --checkJs --strict --skipLibCheck --pretty false \
+    --target es2022 --module preserve --moduleDetection force --typeRoots "$NPM/@types" --types node 2>&1) && return
   awk -F'(' 'NR == FNR { exempt[$0]; next } /^[^ ]/ { hidden = $1 in exempt } !hidden { print; bad = 1 }
     END { exit bad }' "$CONFIG/exempt.txt" - <<<"$found"
 }

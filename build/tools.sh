@@ -13,7 +13,7 @@ CONDA_PACKAGES=(python=3.11 ruff=0.16.9 mypy=2.3.0 shellcheck=0.11.0 boto3=1.35.
 from_npm() {
   local into=$TOOLS/$1
   cmp -s "$2/package-lock.json" "$into/installed" && return
-  need npm 'Node.js 20 or newer'
+  need npm 'Node.js 26 or newer'
   echo "installing the packages of $2/package.json"
   mkdir -p "$into"
   cp "$2/package.json" "$2/package-lock.json" "$into"
