@@ -20,8 +20,8 @@
   </licenses>
 
   <properties>
-    <vertx.version>5.1.10</vertx.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <vertx.version>5.2.5</vertx.version>
+    <netty.version>4.2.22.Final</netty.version>
   </properties>
 
   <dependencyManagement>
@@ -38,6 +38,13 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
+        <exclusions>
+          <!-- Vert.x adds Jackson 3 when Maven runs on Java 21 or newer. Jackson 2 is enough. -->
+          <exclusion>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.sluice</groupId>

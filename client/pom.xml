@@ -13,6 +13,10 @@
   <name>Sluice client</name>
   <description>The Java client.</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sluice</groupId>

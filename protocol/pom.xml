@@ -13,6 +13,10 @@
   <name>Sluice protocol</name>
   <description>Vocabulary and wire: values, frames, codecs and error codes.</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.netty</groupId>

@@ -13,6 +13,10 @@
   <name>Sluice jet</name>
   <description>Sources and a sink for pipelines of Hazelcast Jet.</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sluice</groupId>

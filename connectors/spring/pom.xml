@@ -13,6 +13,10 @@
   <name>Sluice spring</name>
   <description>A client, a template, listeners and health for Spring Boot.</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sluice</groupId>

@@ -13,6 +13,10 @@
   <name>Sluice local</name>
   <description>Nodes as child processes on this machine.</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vertx</groupId>

@@ -14,6 +14,7 @@
   <description>The Java client with its own, relocated copies of Vert.x, Netty, Jackson and LZ4.</description>
 
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <shaded.prefix>io.sluice.shaded</shaded.prefix>
   </properties>
 

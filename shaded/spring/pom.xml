@@ -13,6 +13,10 @@
   <name>Sluice shaded spring</name>
   <description>The Spring starter on the shaded client. It has no classes of its own.</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sluice</groupId>

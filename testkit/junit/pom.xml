@@ -13,6 +13,10 @@
   <name>Sluice testkit</name>
   <description>JUnit extension that starts Sluice for tests of applications.</description>
 
+  <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.sluice</groupId>

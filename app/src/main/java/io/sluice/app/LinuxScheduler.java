@@ -1,29 +1,25 @@
 package io.sluice.app;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import java.lang.reflect.Array;
-import java.nio.Buffer;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.Optional;
 
 /**
- * The system calls {@code sched_getattr} and {@code sched_setattr}. They are made through {@code java.lang.foreign}, by
- * reflection, since the sources must compile with Java 17.
+ * The system calls {@code sched_getattr} and {@code sched_setattr}.
  *
  * <p><em>Confined to:</em> one thread.
  */
 final class LinuxScheduler {
-    /** From this version on, the launcher allows native calls. */
-    private static final int MIN_JAVA = 24;
-
     /** The number of {@code sched_setattr} by processor; that of {@code sched_getattr} is the next one. */
     private static final Map<String, Long> SET_CALLS = Map.of("amd64", 314L, "aarch64", 274L);
-
-    private static final int CALL_ARGUMENTS = 5;
 
     // The layout of struct sched_attr.
     private static final int ATTRIBUTE_BYTES = 48;
@@ -33,23 +29,21 @@ final class LinuxScheduler {
 
     private static final int USUAL_POLICY = 0;
 
-    private final ByteBuffer attributes =
-            ByteBuffer.allocateDirect(ATTRIBUTE_BYTES).order(ByteOrder.nativeOrder());
+    private final MemorySegment attributes = Arena.ofAuto().allocate(ATTRIBUTE_BYTES, Long.BYTES);
     private final long setCall = SET_CALLS.getOrDefault(System.getProperty("os.arch"), -1L);
-    private final long address;
     private final MethodHandle syscall;
 
-    LinuxScheduler() throws ReflectiveOperationException {
-        Class<?> segment = foreign("MemorySegment");
-        Object buffer = segment.getMethod("ofBuffer", Buffer.class).invoke(null, attributes);
-        this.address = (long) segment.getMethod("address").invoke(buffer);
-        this.syscall = link("syscall");
+    LinuxScheduler() throws IOException {
+        Linker linker = Linker.nativeLinker();
+        MemorySegment function = linker.defaultLookup()
+                .find("syscall")
+                .orElseThrow(() -> new IOException("the C library has no function syscall"));
+        this.syscall = linker.downcallHandle(
+                function, FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG));
     }
 
     static boolean isAvailable() {
-        return System.getProperty("os.name").equals("Linux")
-                && SET_CALLS.containsKey(System.getProperty("os.arch"))
-                && Runtime.version().feature() >= MIN_JAVA;
+        return System.getProperty("os.name").equals("Linux") && SET_CALLS.containsKey(System.getProperty("os.arch"));
     }
 
     /**
@@ -60,8 +54,9 @@ final class LinuxScheduler {
      */
     void change(int threadId, int nicer, long sliceNs) throws IOException {
         call("sched_getattr", setCall + 1, threadId, ATTRIBUTE_BYTES);
-        if (attributes.getInt(POLICY_AT) == USUAL_POLICY) {
-            attributes.putInt(NICE_AT, attributes.getInt(NICE_AT) + nicer).putLong(SLICE_AT, sliceNs);
+        if (attributes.get(JAVA_INT, POLICY_AT) == USUAL_POLICY) {
+            attributes.set(JAVA_INT, NICE_AT, attributes.get(JAVA_INT, NICE_AT) + nicer);
+            attributes.set(JAVA_LONG, SLICE_AT, sliceNs);
             call("sched_setattr", setCall, threadId, 0);
         }
     }
@@ -69,39 +64,12 @@ final class LinuxScheduler {
     private void call(String name, long number, long threadId, long sizeOrFlags) throws IOException {
         long result;
         try {
-            result = (long) syscall.invokeExact(number, threadId, address, sizeOrFlags, 0L);
+            result = (long) syscall.invokeExact(number, threadId, attributes, sizeOrFlags, 0L);
         } catch (Throwable e) {
             throw new IOException(name + " cannot be called", e);
         }
         if (result != 0) {
             throw new IOException("the system refuses " + name);
         }
-    }
-
-    /** A function of the C library whose arguments and result are 64 bits wide. */
-    private static MethodHandle link(String function) throws ReflectiveOperationException {
-        Class<?> linkerType = foreign("Linker");
-        Object linker = linkerType.getMethod("nativeLinker").invoke(null);
-        Object library = linkerType.getMethod("defaultLookup").invoke(linker);
-        Optional<?> found = (Optional<?>)
-                foreign("SymbolLookup").getMethod("find", String.class).invoke(library, function);
-        Object symbol = found.orElseThrow(() -> new NoSuchMethodException(function));
-
-        Class<?> layout = foreign("MemoryLayout");
-        Object wide = foreign("ValueLayout").getField("JAVA_LONG").get(null);
-        Object[] arguments = (Object[]) Array.newInstance(layout, CALL_ARGUMENTS);
-        Arrays.fill(arguments, wide);
-        Class<?> signatureType = foreign("FunctionDescriptor");
-        Object signature =
-                signatureType.getMethod("of", layout, arguments.getClass()).invoke(null, wide, arguments);
-
-        Object noOptions = Array.newInstance(foreign("Linker$Option"), 0);
-        return (MethodHandle) linkerType
-                .getMethod("downcallHandle", foreign("MemorySegment"), signatureType, noOptions.getClass())
-                .invoke(linker, symbol, signature, noOptions);
-    }
-
-    private static Class<?> foreign(String name) throws ClassNotFoundException {
-        return Class.forName("java.lang.foreign." + name);
     }
 }

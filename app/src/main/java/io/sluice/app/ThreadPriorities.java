@@ -40,7 +40,7 @@ final class ThreadPriorities {
             for (Path thread : threads) {
                 apply(scheduler, thread);
             }
-        } catch (IOException | ReflectiveOperationException e) {
+        } catch (IOException | IllegalCallerException | UnsupportedOperationException e) {
             LOG.info("threads keep their priorities, so tenants may wait longer on a busy machine: {}", e.toString());
         }
     }

@@ -28,7 +28,7 @@ class LauncherTest {
         Files.createFile(dir.resolve("lib/sluice-app-1.jar"));
         Files.createFile(dir.resolve("lib/sluice-cli-1.jar"));
         Files.createDirectories(dir.resolve("java/bin"));
-        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"25.0.1\"\n");
     }
 
     /** What the launcher prints with this Java. */
@@ -106,10 +106,10 @@ class LauncherTest {
         String prints = "echo \"$@\"";
         String madeByJlink = "case \"$*\" in *-Xshare:on*) exit 1 ;; esac; " + prints;
         assertThat(run(madeByJlink, "sh ./sluice up")).doesNotContain("ArchiveClassesAtExit");
-        String archive = "lib/" + dir.getFileName() + "-java17.jsa";
+        String archive = "lib/" + dir.getFileName() + "-java25.jsa";
         assertThat(run(prints, "touch -t 200001010000 lib/*.jar; touch " + archive + "; sh ./sluice up"))
                 .contains("SharedArchiveFile");
-        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"17.0.2\"\n");
+        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"25.0.2\"\n");
         assertThat(run(prints, "sh ./sluice up")).contains("ArchiveClassesAtExit");
     }
 

@@ -41,7 +41,7 @@ public final class JvmOptions {
             return List.of();
         }
         ProcessBuilder builder = new ProcessBuilder("sh", launcher, "jvm-options").redirectErrorStream(true);
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JAVA_HOME", NodeJava.home().toString());
         Process process = builder.start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         if (process.onExit().join().exitValue() != 0) {

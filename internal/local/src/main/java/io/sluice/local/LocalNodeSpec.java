@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  */
 public record LocalNodeSpec(
         String classPath, String heap, Path data, List<String> jvmFlags, List<String> flags, List<String> prefix) {
-    private static final int NATIVE_ACCESS_FLAGS_SINCE = 24;
     private static final Predicate<String> COLLECTOR =
             Pattern.compile("-XX:\\+Use\\w+GC").asMatchPredicate();
 
@@ -64,15 +63,13 @@ public record LocalNodeSpec(
 
     List<String> command() {
         List<String> command = new ArrayList<>(prefix);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(NodeJava.home().resolve("bin/java").toString());
         // So that the node ends with this process, however that ends.
         command.add("-Dsluice.node.parent=" + ProcessHandle.current().pid());
         command.add("-Xms" + heap);
         command.add("-Xmx" + heap);
-        if (Runtime.version().feature() >= NATIVE_ACCESS_FLAGS_SINCE) {
-            command.add("--sun-misc-unsafe-memory-access=allow");
-            command.add("--enable-native-access=ALL-UNNAMED");
-        }
+        command.add("--sun-misc-unsafe-memory-access=allow");
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(launcherOptions());
         command.addAll(sharedClasses());
         command.addAll(jvmFlags);

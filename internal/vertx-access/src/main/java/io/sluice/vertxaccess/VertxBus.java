@@ -1,5 +1,6 @@
 package io.sluice.vertxaccess;
 
+import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -57,12 +58,22 @@ public final class VertxBus {
 
     /** Holds the handlers of the server. Their public setters refuse a server that listens. */
     static Object initializer(Vertx vertx) {
-        return Objects.requireNonNull(PrivateFields.read(NetServerImpl.class, "initializer", server(vertx)));
+        return Objects.requireNonNull(PrivateFields.read(NetServerImpl.class, "channelHandler", server(vertx)));
     }
 
     /** The accepted connections; null unless the server listens. */
     static @Nullable ChannelGroup channels(NetServer server) {
-        return (ChannelGroup) PrivateFields.read(NetServerImpl.class, "channelGroup", server);
+        Object handler = PrivateFields.read(NetServerImpl.class, "channelHandler", server);
+        return handler == null ? null : (ChannelGroup) PrivateFields.read(handler.getClass(), "group", handler);
+    }
+
+    /** The channel on which a server listens. */
+    static Channel listener(NetServer server) {
+        Object handler = Objects.requireNonNull(PrivateFields.read(NetServerImpl.class, "channelHandler", server));
+        Object shared = Objects.requireNonNull(PrivateFields.read(handler.getClass(), "server", handler));
+        Future<?> bound =
+                (Future<?>) Objects.requireNonNull(PrivateFields.read(shared.getClass(), "bindFuture", shared));
+        return (Channel) bound.result();
     }
 
     /** Every way to connect passes the dialer, whichever one a version of Vert.x uses. */

@@ -12,11 +12,9 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.impl.tcp.CleanableNetClient;
 import io.vertx.core.net.impl.tcp.NetClientImpl;
-import io.vertx.core.net.impl.tcp.NetServerImpl;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +61,7 @@ public final class VertxTls {
      * @param closed gets the address of each caller that is closed for that
      */
     public static void limitHandshakes(NetServer server, Consumer<SocketAddress> closed) {
-        Future<?> bound =
-                (Future<?>) Objects.requireNonNull(PrivateFields.read(NetServerImpl.class, "bindFuture", server));
-        ((Channel) bound.result()).pipeline().addFirst(new HandshakeLimit(MAX_HANDSHAKES, closed));
+        VertxBus.listener(server).pipeline().addFirst(new HandshakeLimit(MAX_HANDSHAKES, closed));
     }
 
     /**

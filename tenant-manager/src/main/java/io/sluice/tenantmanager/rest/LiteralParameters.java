@@ -1,9 +1,7 @@
 package io.sluice.tenantmanager.rest;
 
 import io.vertx.core.Future;
-import io.vertx.core.json.Json;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.json.schema.common.dsl.SchemaType;
 import io.vertx.openapi.contract.Location;
 import io.vertx.openapi.contract.Operation;
 import io.vertx.openapi.contract.Parameter;
@@ -16,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Presents a request to the OpenAPI validator with the same parameter values that the handlers get. It replaces the
- * library's own extractor, with which the validator URL-decodes a query twice and parses a string parameter as JSON.
- * The validator would then refuse valid strings such as {@code 50%} and {@code 19.99}.
+ * library's own extractor, with which the validator URL-decodes a query twice. The validator would then refuse
+ * valid strings such as {@code 50%}.
  */
 record LiteralParameters(
         Map<String, RequestParameter> headers,
@@ -77,9 +75,7 @@ record LiteralParameters(
         Map<String, RequestParameter> values = new HashMap<>();
         for (Parameter parameter : operation.getParameters()) {
             if (parameter.getIn() == place) {
-                String value = given.apply(parameter.getName());
-                boolean isText = value != null && parameter.getSchemaType() == SchemaType.STRING;
-                values.put(parameter.getName(), new Given(isText ? Json.encode(value) : value));
+                values.put(parameter.getName(), new Given(given.apply(parameter.getName())));
             }
         }
         return values;

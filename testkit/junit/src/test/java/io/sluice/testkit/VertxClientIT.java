@@ -43,8 +43,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -71,11 +69,7 @@ final class VertxClientIT {
 
     @ParameterizedTest
     @EnumSource(names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
-    void futuresAndHandlersRunInOrderOnTheVerticlesContext(ThreadingModel wanted) throws Exception {
-        // Java 17 has no virtual threads.
-        boolean possible =
-                wanted != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() >= 21;
-        ThreadingModel model = possible ? wanted : ThreadingModel.WORKER;
+    void futuresAndHandlersRunInOrderOnTheVerticlesContext(ThreadingModel model) throws Exception {
         List<String> confirmed = new CopyOnWriteArrayList<>();
         BlockingQueue<String> acked = new LinkedBlockingQueue<>();
         String id = deploy(model, context -> {
@@ -285,7 +279,6 @@ final class VertxClientIT {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void workThatAwaitsOnVirtualThreadsIsConcurrent() throws Exception {
         rig.publish("g/in", VertxRig.numbers(0, 3));
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();

@@ -54,15 +54,11 @@ final class VertxLocalsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
-    void inConcurrentWork(ThreadingModel wanted) throws Exception {
-        // Java 17 has no virtual threads.
-        boolean possible =
-                wanted != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() >= 21;
+    void inConcurrentWork(ThreadingModel model) throws Exception {
         Deployable verticle = context -> rig.client
                 .consumer("g/keyed")
                 .onSuccess(queue -> queue.process(8, message -> work(message.bodyAsString())));
-        await(rig.vertx.deployVerticle(
-                verticle, new DeploymentOptions().setThreadingModel(possible ? wanted : ThreadingModel.WORKER)));
+        await(rig.vertx.deployVerticle(verticle, new DeploymentOptions().setThreadingModel(model)));
         eachSawItsOwn();
     }
 

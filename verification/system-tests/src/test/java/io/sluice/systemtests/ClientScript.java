@@ -27,7 +27,7 @@ final class ClientScript implements AutoCloseable {
 
     /** What a script is written in. */
     enum Language {
-        NODE("node/test", "js", "node 20.10 or newer", List.of("--version"), "node --experimental-websocket"),
+        NODE("node/test", "js", "node 26 or newer", List.of("--version"), "node"),
         PYTHON(
                 "python/tests",
                 "py",

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @EnabledOnOs(
         value = OS.LINUX,
         architectures = {"amd64", "aarch64"})
-@EnabledForJreRange(minVersion = 24)
 class ThreadPrioritiesIT {
     /** Its own node, since other tests would start threads of their own. */
     @RegisterExtension

@@ -81,7 +81,7 @@ record OffsetChanges(GroupCoordinators coordinators) {
         String name = in.string("transactionalId");
         String groupId = in.string("groupId");
         TransactionStep.Writer writer = TransactionRequests.readWriter(in);
-        int generation = in.int32("generationId");
+        int generation = in.int32("generationIdOrMemberEpoch");
         MemberIdentity who = GroupFields.readIdentity(in);
         TopicLookup lookup = client.topics();
         List<CommittedOffset> offsets = new ArrayList<>();

@@ -146,7 +146,7 @@ class EpochGroupsTest {
         var plain = a.shared.commitRequest("t", 1, 5, "").setGenerationIdOrMemberEpoch(epoch);
         plain.topics().get(0).partitions().get(0).setPartitionIndex(partition);
         a.shared.link.send(plain);
-        var staged = producer.staging(5).setMemberId("a").setGenerationId(epoch);
+        var staged = producer.staging(5).setMemberId("a").setGenerationIdOrMemberEpoch(epoch);
         staged.topics().get(0).partitions().get(0).setPartitionIndex(partition);
         return List.of(a.shared.committed(), producer.stage(staged));
     }

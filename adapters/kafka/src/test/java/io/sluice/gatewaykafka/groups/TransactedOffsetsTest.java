@@ -117,14 +117,15 @@ class TransactedOffsetsTest {
     @Test
     void aNamedMemberMustBeOfThePresentGeneration() {
         GroupClient.settle(member);
-        var named = producer.staging(5).setMemberId(member.memberId).setGenerationId(member.generation);
+        var named = producer.staging(5).setMemberId(member.memberId).setGenerationIdOrMemberEpoch(member.generation);
         assertThat(producer.stage(named)).isEqualTo(Errors.INVALID_TXN_STATE);
         stage(4);
         assertThat(producer.stage(named)).isEqualTo(Errors.NONE);
         member.beginJoin();
         member.joined();
         assertThat(producer.stage(named)).isEqualTo(Errors.ILLEGAL_GENERATION);
-        assertThat(producer.stage(named.setGenerationId(member.generation))).isEqualTo(Errors.NONE);
+        assertThat(producer.stage(named.setGenerationIdOrMemberEpoch(member.generation)))
+                .isEqualTo(Errors.NONE);
         assertThat(producer.stage(named.setMemberId("other"))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
@@ -159,7 +160,7 @@ class TransactedOffsetsTest {
     @Test
     void aMemberFromBeforeARestoreStagesNothingOutsideItsGroup() {
         producer.addGroup();
-        assertThat(producer.stage(producer.staging(5).setMemberId("old").setGenerationId(7)))
+        assertThat(producer.stage(producer.staging(5).setMemberId("old").setGenerationIdOrMemberEpoch(7)))
                 .isEqualTo(Errors.ILLEGAL_GENERATION);
         assertThat(producer.stage(producer.staging(5))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }

@@ -51,7 +51,7 @@ public final class PeerProgram implements AutoCloseable {
         output = process.inputReader(UTF_8);
     }
 
-    /** Java 17 runs a source file directly only if it needs no second one. */
+    /** Compiles beforehand, so that the compiler does not run in the JVM that is measured. */
     private void compile(String classPath) throws IOException {
         Path source = SOURCES.resolve(program + ".java");
         ProcessBuilder javac = new ProcessBuilder(tool("javac"), "-proc:none", "-d", home.toString());

@@ -29,7 +29,7 @@ final class ScriptPublisher implements AutoCloseable {
         String python = Files.isExecutable(DEBIAN_PYTHON) ? DEBIAN_PYTHON.toString() : "python3";
         List<String> command = new ArrayList<>(
                 language.equals("node")
-                        ? List.of("node", "--experimental-websocket", FOLDER + "publish.mjs")
+                        ? List.of("node", FOLDER + "publish.mjs")
                         : List.of(python, "-B", FOLDER + "publish.py"));
         command.addAll(List.of("" + messages.sizeBytes(), "" + messages.keyCount()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);

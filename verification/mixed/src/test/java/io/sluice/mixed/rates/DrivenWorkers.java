@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Workers of the client for Node.js or Python, in one process of that client's script {@code driven}. */
 final class DrivenWorkers implements Workforce {
-    static final List<String> NODE = List.of("node", "--experimental-websocket", "../../clients/node/test/driven.js");
+    static final List<String> NODE = List.of("node", "../../clients/node/test/driven.js");
     static final List<String> PYTHON = List.of("/usr/bin/python3", "-B", "../../clients/python/tests/driven.py");
 
     private static final int WAIT_S = 30;

@@ -74,7 +74,8 @@ public final class HttpCalls implements ProtocolClient {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    /** The HTTP client of Java 17 ends when it is collected. */
     @Override
-    public void close() {}
+    public void close() {
+        http.shutdownNow();
+    }
 }
