@@ -25,6 +25,6 @@ must_fail validate -pl client -am $OFF
 because "one library in two versions" 'DependencyConvergence failed'
 restore
 
-dependency client io.vertx:vertx-core:5.1.10
+dependency client io.vertx:vertx-core:5.2.5
 must_fail validate -pl client -am $OFF
 because "one library declared twice" 'BanDuplicatePomDependencyVersions failed'

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits how much Vert.x buffers for one HTTP client. Every HTTP listener needs it.
  *
- * <p>Vert.x queues the input of a request that is paused or waits behind another. It counts objects, not bytes, and
- * does not release them when the connection closes. So this handler copies bodies to the heap in parts of about 1 kB,
- * and disconnects a client that pipelines many requests. <em>Confined to:</em> the channel's event loop.
+ * <p>Vert.x queues the input of a request that is paused or waits behind another. It counts objects, not bytes. So
+ * this handler copies bodies to the heap in parts of about 1 kB, and disconnects a client that pipelines many requests.
+ * <em>Confined to:</em> the channel's event loop.
  */
 public final class HttpIntake extends ChannelDuplexHandler {
     /** Longest head of an HTTP request. It has room for the largest JWT as a password. */
