@@ -143,6 +143,7 @@ public final class Throttle {
     /**
      * Calls the waiters one by one, because each may cause the next pause. A waiter that waits again goes to the end.
      */
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private void release() {
         int max = waiting.size();
         for (int i = 0; i < max && !waiting.isEmpty() && !paused(); i++) {

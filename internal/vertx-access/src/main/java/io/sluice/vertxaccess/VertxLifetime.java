@@ -22,6 +22,7 @@ public final class VertxLifetime {
         this.beforeVerticles = beforeVerticles;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     public static VertxLifetime of(Context context) {
         ContextInternal internal = (ContextInternal) context;
         if (internal.closeFuture() != internal.owner().closeFuture()) {
@@ -58,6 +59,7 @@ public final class VertxLifetime {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     public boolean equals(@Nullable Object other) {
         return other instanceof VertxLifetime lifetime && lifetime.end == end;
     }

@@ -140,6 +140,7 @@ public final class SegmentStore implements AutoCloseable {
     }
 
     /** Appends consecutive entries after the last entry. They are on disk when this returns. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // One thread at a time changes the store.
     public synchronized void append(List<LogRecord> records) throws IOException {
         change(() -> {
             long last = range.last();

@@ -55,6 +55,7 @@ final class DiskFile implements LogFile {
         return target.position() - start;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private synchronized void reopen(FileChannel dead) throws IOException {
         if (reads == dead && !closed) {
             reads = FileChannel.open(path, StandardOpenOption.READ);

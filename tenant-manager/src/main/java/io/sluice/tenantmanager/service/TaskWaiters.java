@@ -39,6 +39,7 @@ final class TaskWaiters {
     }
 
     /** Removes a waiter whose request no longer waits. */
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     void giveUp(CompletableFuture<Void> settled) {
         waiting.values().removeIf(waiter -> waiter.settled() == settled);
     }

@@ -35,7 +35,7 @@ final class ClusterPublishRateTest {
     private void keepToCredit(TenantGate gate) {
         for (int loop = 0; loop < LOOPS; loop++) {
             int share = gate.publishShare(100, 10);
-            if (gate.reservePublish(share, 100L * share) == Verdict.ADMITTED) {
+            if (Verdict.ADMITTED.equals(gate.reservePublish(share, 100L * share))) {
                 let += share;
             }
         }
@@ -44,7 +44,7 @@ final class ClusterPublishRateTest {
     /** They get credit for more than they send, and leave. */
     private void openAndLeave(TenantGate gate) {
         int share = gate.publishShare(100, 0);
-        if (gate.reservePublish(share, 100L * share) == Verdict.ADMITTED) {
+        if (Verdict.ADMITTED.equals(gate.reservePublish(share, 100L * share))) {
             let++;
             gate.returnPublish(share - 1, 100L * (share - 1));
         }
@@ -155,7 +155,7 @@ final class ClusterPublishRateTest {
 
         for (int trip = 0; trip < 10 * SECONDS; trip++) {
             int share = gate.starvedPublishShare(100, 0);
-            let += gate.reservePublish(share, 100L * share) == Verdict.ADMITTED ? share : 0;
+            let += Verdict.ADMITTED.equals(gate.reservePublish(share, 100L * share)) ? share : 0;
             grid.advance(100 * NS_PER_MS);
         }
         assertThat(let).isBetween(28_500L, 31_100L);

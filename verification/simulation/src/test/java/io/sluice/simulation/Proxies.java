@@ -22,6 +22,7 @@ final class Proxies {
     private Proxies() {}
 
     /** @param target has public methods of the same names and parameters; what it lacks is refused */
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     static <T> T of(Class<T> type, Object target) {
         Object proxy = Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {

@@ -97,6 +97,7 @@ final class SimReplica {
         process.applies.call(() -> machine.onFollowing(newLeader));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private void force() {
         List<Entry> written = log;
         int count = log.size();

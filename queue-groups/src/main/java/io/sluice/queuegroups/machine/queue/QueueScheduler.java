@@ -154,6 +154,7 @@ public final class QueueScheduler {
      * tick. For a frozen queue, it updates the soft-deleted usage instead, and returns {@link Run#NEVER}. It must
      * follow every change of a queue; {@link #dispatch} calls it.
      */
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     public long reschedule(Queue queue) {
         queue.markChanged();
         queue.updateOverlap();

@@ -133,6 +133,7 @@ public final class FairQueue {
      * @param maxBytes the capacity left in the entry, as {@link #entryBytes} counts it
      */
     @Nullable
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     Pending poll(int maxBytes) {
         int barren = 0;
         boolean pause = heavy.pauseMs() > 0;
@@ -317,6 +318,7 @@ public final class FairQueue {
         return Math.max(1, Math.min(MAX_QUANTA_OF_A_GRANT, QUANTA_OF_A_ROUND / weightsOfARound));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private Pending take(Lane lane, ArrayDeque<Lane> line) {
         Pending first = lane.commands.removeFirst();
         int cost = cost(first.command());
@@ -346,6 +348,7 @@ public final class FairQueue {
         return first;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private void countLead(ArrayDeque<Lane> line, long bytes) {
         if (line == ring) {
             newcomerLeadBytes = Math.max(0, newcomerLeadBytes - NEWCOMER_BYTES_PER_RING_BYTE * bytes);

@@ -196,6 +196,7 @@ public final class ShardStateMachine implements LogStateMachine {
         lastApplyNs = steadyNs.getAsLong() - startNs;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private void applyNow(long index, ByteBuffer entry) {
         long malformedCount = machine.malformedCount();
         if (effects == Effects.DROP) {
@@ -518,6 +519,7 @@ public final class ShardStateMachine implements LogStateMachine {
         return changeCount;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private void flush() {
         if (sink != null && effects != Effects.DROP) {
             sink.flush();

@@ -138,6 +138,7 @@ final class SchemaProblems {
                                 && String.valueOf(other.getInstanceLocation()).equals(error.getInstanceLocation()));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private Problem problem(String prefix, OutputUnit choice, OutputUnit error, String choiceText) {
         if (error == choice && !choiceText.isEmpty()) {
             return named(field(prefix, error), choiceText);

@@ -11,6 +11,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -86,7 +87,7 @@ class JmsLimitsIT {
                 String[] texts = {xml, "\uFEFF" + xml + " ".repeat(300)};
                 JmsApp.send(session, queue, texts);
                 BytesMessage bytes = session.createBytesMessage();
-                bytes.writeBytes(xml.getBytes(encoding));
+                bytes.writeBytes(xml.getBytes(Charset.forName(encoding)));
                 session.createProducer(queue).send(bytes);
 
                 JmsApp.expect(consumer, texts);

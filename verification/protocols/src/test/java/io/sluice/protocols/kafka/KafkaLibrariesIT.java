@@ -86,6 +86,7 @@ class KafkaLibrariesIT {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     void javaClientIsFencedByItsSuccessor() throws Exception {
         try (var producer = KafkaClients.producer(account, "transactional.id=t");
                 var successor = KafkaClients.producer(account, "transactional.id=t")) {
