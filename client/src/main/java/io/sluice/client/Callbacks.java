@@ -62,6 +62,7 @@ final class Callbacks implements AutoCloseable {
         callListener(() -> listener.onThrottled(throttle));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private void callListener(Runnable call) {
         // Avoid starting a thread for nothing: after a node's restart, all clients of a process get here at once.
         if (listener != ClientListener.NONE) {

@@ -133,6 +133,7 @@ final class Dialer {
     }
 
     /** Describes a failure to connect. It includes the root cause, which alone explains a failed TLS handshake. */
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     private String reason(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {

@@ -110,6 +110,7 @@ final class Outbox {
     }
 
     /** Counts the messages without an outcome whose callback passes the test. A transaction counts once. */
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     int countPending(Predicate<PublishCallback> test) {
         int count = (int) retries.stream().map(Retry::callback).filter(test).count();
         for (long sequence = lowest; sequence < next; sequence++) {

@@ -44,6 +44,7 @@ public final class VertxSluice {
      *
      * @throws IllegalStateException on an event loop, since this blocks
      */
+    @SuppressWarnings("ReferenceEquality") // Compares identities.
     public static SluiceClient connect(Vertx vertx, ClientOptions options) {
         VertxVersion.require();
         Context current = Vertx.currentContext();
