@@ -22,10 +22,10 @@ public final class SessionHeap {
     /** The size of an entry in a map by name, without the name's characters. */
     public static final int NAME_BYTES = 110;
 
-    private static final int SESSION_BYTES = 4_650;
+    private static final int SESSION_BYTES = 2_650;
     private static final int CONSUMER_BYTES = 2_350;
     private static final int PARTITION_BYTES = 1_750;
-    private static final int RECEIVE_BYTES = 680;
+    private static final int RECEIVE_BYTES = 1_000;
     /** The heap for about 200 unacked deliveries, which a connection may have even on a full node. */
     private static final int MIN_UNACKED_BYTES = 16 * 1024;
 
