@@ -23,6 +23,9 @@ public final class SessionHeap {
     public static final int NAME_BYTES = 110;
 
     private static final int SESSION_BYTES = 2_650;
+    /** An internal connection has no charge for a socket, but its owner keeps further objects. */
+    private static final int INTERNAL_SESSION_BYTES = 4_650;
+
     private static final int CONSUMER_BYTES = 2_350;
     private static final int PARTITION_BYTES = 1_750;
     private static final int RECEIVE_BYTES = 1_000;
@@ -45,7 +48,8 @@ public final class SessionHeap {
     }
 
     public static long connectionBytes(ClientLink link) {
-        return (long) SESSION_BYTES + link.peer().socketBytes() + link.traits().connectionBytes();
+        long sessionBytes = link.traits().has(LinkTraits.Trait.INTERNAL) ? INTERNAL_SESSION_BYTES : SESSION_BYTES;
+        return sessionBytes + link.peer().socketBytes() + link.traits().connectionBytes();
     }
 
     /** Returns the heap of a consumer, including its parts if it reads more than one partition. */
