@@ -47,6 +47,7 @@ final class GridContext extends DefaultNodeContext {
         public Function<EndpointQualifier, ChannelInitializer> createChannelInitializerFn(ServerContext server) {
             Function<EndpointQualifier, ChannelInitializer> own = super.createChannelInitializerFn(server);
             return qualifier -> channel -> {
+                ProtocolWait.begin(channel);
                 secured.apply(own.apply(qualifier)).initChannel(channel);
                 channel.addCloseListener(this::closed);
             };
@@ -77,6 +78,7 @@ final class GridContext extends DefaultNodeContext {
         @SuppressWarnings("rawtypes")
         public OutboundHandler[] createOutboundHandlers(
                 EndpointQualifier qualifier, ServerConnection connection, ServerContext server) {
+            ProtocolWait.end(((TcpServerConnection) connection).getChannel());
             return new OutboundHandler[] {greeting.encoder()};
         }
     }

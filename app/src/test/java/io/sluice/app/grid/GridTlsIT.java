@@ -17,7 +17,6 @@ import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.testsupport.Eventually;
 import io.sluice.testsupport.Sleep;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -316,22 +315,12 @@ final class GridTlsIT {
             try (Socket dialled = silent.accept()) {
                 dialled.setSoTimeout(30_000);
                 dialled.getInputStream().read();
-                long beforeNs = outputCpuNs();
+                long beforeNs = Grids.outputCpuNs();
                 assertEnds(dialled);
                 // The handshake times out after 5 s. A thread that spins takes a core for that time.
-                assertThat(Duration.ofNanos(outputCpuNs() - beforeNs)).isLessThan(Duration.ofMillis(500));
+                assertThat(Duration.ofNanos(Grids.outputCpuNs() - beforeNs)).isLessThan(Duration.ofMillis(500));
             }
             assertThat(member.gridSize()).isEqualTo(1);
         }
-    }
-
-    private static long outputCpuNs() {
-        List<Thread> threads = Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().contains("IO.thread-out"))
-                .toList();
-        assertThat(threads).isNotEmpty();
-        return threads.stream()
-                .mapToLong(thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()))
-                .sum();
     }
 }

@@ -31,13 +31,8 @@ final class GridEncoder extends OutboundHandler<ByteBuffer, ByteBuffer> {
     public HandlerStatus onWrite() throws IOException {
         dst.compact();
         try {
-            // Read first: if the peer proves itself during this call, the pipeline is woken and runs again.
-            boolean proven = connection.isProven();
             SSLEngine engine = connection.engine();
-            HandlerStatus status = engine == null ? copy() : wrap(engine);
-            // Hazelcast's packets stay queued until the peer's first bytes arrive. With CLEAN, its only output thread
-            // would spin on them, and members that dial each other would stall.
-            return status == HandlerStatus.CLEAN && !proven ? HandlerStatus.BLOCKED : status;
+            return engine == null ? copy() : wrap(engine);
         } catch (SSLException e) {
             throw connection.failed(e);
         } finally {
