@@ -61,6 +61,9 @@ public final class LogOutput {
     public static void attach(OutputStreamAppender<ILoggingEvent> appender, LoggingSettings settings) {
         // Its own setting comes too late for what it logs before it reads its configuration.
         System.setProperty("hazelcast.logging.type", "slf4j");
+        // Protobuf would write three lines to stderr, outside the log's format, for each of JRaft's generated classes.
+        // Only JRaft can regenerate them, and they parse only what arrives at the Raft port or is stored on disk.
+        System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         appender.setContext(context);
         appender.setEncoder(encoder(settings.format(), context));

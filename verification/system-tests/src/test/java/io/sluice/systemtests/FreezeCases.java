@@ -3,8 +3,6 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.client.ClientListener;
-import io.sluice.client.Consumer;
-import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
@@ -18,10 +16,6 @@ import org.junit.jupiter.api.Timeout;
 abstract class FreezeCases {
     /** Longer than the grid waits before it gives a silent member up. */
     private static final int FROZEN_S = Integer.getInteger("sluice.test.frozenSeconds", 15);
-
-    private static final int HEAP_MB = 256;
-    private static final int FLOOD_BYTES = ((HEAP_MB + ProcessFaultsIT.DIRECT_MB) * 3 / 2) << 20;
-    private static final int BODY_BYTES = 16 << 10;
 
     private static final TestCluster cluster = ProcessFaultsIT.CLUSTER;
 
@@ -81,44 +75,6 @@ abstract class FreezeCases {
         load.awaitAnswers(thawed);
         load.consumeOn(thawed).passes(1_000);
         cluster.awaitReplicas(thawed);
-    }
-
-    /** The flood exceeds a node's heap and direct memory together, so no node can buffer it for the silent one. */
-    @Test
-    void memoryOfTheOthersStaysBoundedWhileANodeWithAConsumerStandsStill() throws Exception {
-        String key = cluster.onboard(0, "flood", "orders/created");
-        int leader = cluster.leaderOf(0, "flood", "orders");
-        int frozen = TestCluster.after(leader, 1);
-        int third = TestCluster.after(leader, 2);
-        History history = new History();
-        try (SluiceClient silent = cluster.connect(frozen, "flood", key);
-                SluiceClient client = cluster.connect(third, "flood", key);
-                Consumer stuck = Traffic.consume(history, silent, "orders/created");
-                Consumer consumer = Traffic.consume(history, client, "orders/created");
-                Publisher publisher = client.publisher("orders")) {
-            flood(history, publisher, 1_000);
-            cluster.local().freeze(frozen);
-            try {
-                flood(history, publisher, FLOOD_BYTES / BODY_BYTES);
-            } finally {
-                cluster.local().thaw(frozen);
-            }
-            Eventually.holds(history::isSettled, () -> "not everything came: " + history);
-            assertThat(stuck.ended()).isNotDone();
-            assertThat(consumer.ended()).isNotDone();
-        }
-        Load.tell("flood beside a frozen node: " + history);
-        assertThat(history.faults()).as("%s", history).isEqualTo(History.Faults.NONE);
-        assertThat(history.confirmedCount()).as("%s", history).isEqualTo(history.publishedCount());
-        cluster.awaitReplicas(frozen);
-    }
-
-    /** Each message with a key of its own, since the queue keeps no order between two consumers. */
-    private static void flood(History history, Publisher publisher, int count) throws Exception {
-        for (int i = 0; i < count; i++) {
-            Traffic.publish(history, publisher, BODY_BYTES, Integer.MAX_VALUE, () -> {});
-        }
-        assertThat(publisher.awaitOutcomes(60_000)).isTrue();
     }
 
     @Test

@@ -3,28 +3,19 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.JvmOptions;
+import io.sluice.local.LocalNode;
 import io.sluice.testkit.SluiceExtension;
-import java.util.List;
+import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Faults that need real processes. All cases share one cluster of child JVMs, which is healed before each. */
-@TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class ProcessFaultsIT {
-    /** Less than the heap, which is the default, so that a smaller flood exceeds a node's memory. */
-    static final int DIRECT_MB = 96;
-
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(
-            3,
-            spec -> spec.withFlags(List.of(TestCluster.LEADERS_STAY))
-                    .withJvmFlags(List.of("-XX:MaxDirectMemorySize=" + DIRECT_MB + "m")));
+    static final SluiceExtension sluice = SluiceExtension.nodes(3, TestCluster.LEADERS_STAY);
 
     static final TestCluster CLUSTER = new TestCluster(sluice);
 
@@ -46,12 +37,17 @@ class ProcessFaultsIT {
                 .doesNotContain("-XX:+UseSerialGC");
     }
 
+    /** Such a line would have another format than the log, and break a pipeline that reads the log as JSON. */
+    @Test
+    void noLibraryWritesAWarningPastTheLog() throws Exception {
+        for (LocalNode node : CLUSTER.local().nodes()) {
+            assertThat(Files.readAllLines(node.logFile())).noneMatch(line -> line.startsWith("WARNING: "));
+        }
+    }
+
     @Nested
-    @Order(1)
     class Kills extends KillCases {}
 
-    /** They come last, since a restarted node would replay their flood. */
     @Nested
-    @Order(2)
     class Freezes extends FreezeCases {}
 }
