@@ -58,18 +58,23 @@ public final class VertxBus {
 
     /** Holds the handlers of the server. Their public setters refuse a server that listens. */
     static Object initializer(Vertx vertx) {
-        return Objects.requireNonNull(PrivateFields.read(NetServerImpl.class, "channelHandler", server(vertx)));
+        return Objects.requireNonNull(channelHandler(server(vertx)));
+    }
+
+    /** Null unless the server listens. */
+    private static @Nullable Object channelHandler(NetServer server) {
+        return PrivateFields.read(NetServerImpl.class, "channelHandler", server);
     }
 
     /** The accepted connections; null unless the server listens. */
     static @Nullable ChannelGroup channels(NetServer server) {
-        Object handler = PrivateFields.read(NetServerImpl.class, "channelHandler", server);
+        Object handler = channelHandler(server);
         return handler == null ? null : (ChannelGroup) PrivateFields.read(handler.getClass(), "group", handler);
     }
 
     /** The channel on which a server listens. */
     static Channel listener(NetServer server) {
-        Object handler = Objects.requireNonNull(PrivateFields.read(NetServerImpl.class, "channelHandler", server));
+        Object handler = Objects.requireNonNull(channelHandler(server));
         Object shared = Objects.requireNonNull(PrivateFields.read(handler.getClass(), "server", handler));
         Future<?> bound =
                 (Future<?>) Objects.requireNonNull(PrivateFields.read(shared.getClass(), "bindFuture", shared));
