@@ -9,6 +9,9 @@ import java.util.List;
  * <p>A late message fills that prefetch until the client settles it, but no shard counts it any longer. So shards
  * deliver messages that the channel cannot take. Such a consumer releases them, and counts as timed out until the
  * prefetch has room. A consumer with unacked messages of its own is left to its own ack timeout.
+ *
+ * <p>A consumer is also blocked if a delivery has waited so long that it timed out. The shard has requeued that
+ * message, so the client must not get the waiting copy.
  */
 final class BlockedConsumers {
     private static final int CHECK_INTERVAL_MS = 1_000;
@@ -35,11 +38,10 @@ final class BlockedConsumers {
         if (waiting.isEmpty()) {
             return;
         }
-        if (channel.consumers.isFilledByLateMessages()) {
-            for (RabbitConsumer consumer : waiting) {
-                if (consumer.block()) {
-                    blocked.add(consumer);
-                }
+        boolean filledByLate = channel.consumers.isFilledByLateMessages();
+        for (RabbitConsumer consumer : waiting) {
+            if ((filledByLate || consumer.isTimedOut()) && consumer.block()) {
+                blocked.add(consumer);
             }
         }
         watch();

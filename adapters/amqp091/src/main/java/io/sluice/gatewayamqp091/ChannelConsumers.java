@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The consumers of one channel, and the prefetch that they share. */
@@ -37,6 +38,8 @@ final class ChannelConsumers {
     private final Map<String, RabbitConsumer> byTag = new HashMap<>();
     /** Also the cancelled ones that still have unacked messages. */
     private final Set<RabbitConsumer> open = new LinkedHashSet<>();
+    /** The closed consumers whose late messages the client has not settled. */
+    private final Set<RabbitConsumer> displaced = new LinkedHashSet<>();
     /** Those with deliveries that are not written yet; they take turns. */
     private final Set<RabbitConsumer> due = new LinkedHashSet<>();
 
@@ -200,6 +203,8 @@ final class ChannelConsumers {
     void closed(RabbitConsumer consumer, ErrorCode code) {
         open.remove(consumer);
         blocked.forget(consumer);
+        displaced.add(consumer);
+        displaced.removeIf(each -> each.lateCount() == 0);
         lostCount += code == ErrorCode.NOT_FOUND ? 0 : 1;
         String tag = consumer.request().tag();
         if (!consumer.equals(byTag.get(tag)) || !channel.takesDeliveries()) {
@@ -278,11 +283,12 @@ final class ChannelConsumers {
                 .toList();
     }
 
-    /** Returns whether the messages of consumers that have timed out or ended fill the global prefetch alone. */
+    /** Returns whether the messages of consumers that have timed out fill the global prefetch alone. */
     boolean isFilledByLateMessages() {
-        long workingCount =
-                open.stream().mapToLong(RabbitConsumer::workingCount).sum();
-        return unackedCount - workingCount >= global.count();
+        long lateCount = Stream.concat(open.stream(), displaced.stream())
+                .mapToLong(RabbitConsumer::lateCount)
+                .sum();
+        return lateCount >= global.count();
     }
 
     /** Whether the prefetch and the socket allow one more delivery. */

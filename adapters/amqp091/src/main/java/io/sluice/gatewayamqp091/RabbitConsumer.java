@@ -47,6 +47,8 @@ final class RabbitConsumer {
     private boolean blocked;
     private boolean leaving;
     private boolean lost;
+    /** Whether it had timed out as an exclusive consumer, and another consumer has taken its place. */
+    private boolean displaced;
 
     RabbitConsumer(RabbitChannel channel, ConsumeRequest request, AdapterConsumer source) {
         this.channel = channel;
@@ -100,7 +102,9 @@ final class RabbitConsumer {
     }
 
     void deliver() {
-        if (blocked) {
+        if (blocked && !held.isEmpty()) {
+            // A partition that was added since does not know of the block.
+            source.setBlocked(true);
             releaseHeld();
         }
         while (!held.isEmpty() && mayDeliver()) {
@@ -150,9 +154,13 @@ final class RabbitConsumer {
         session.writer.deliver(channel.number, request.tag(), tag, run.deliveryCount() > 1, message);
     }
 
-    /** Returns the number of its unacked messages, or 0 if it has timed out. */
-    long workingCount() {
-        return source.isTimedOut() ? 0 : unackedCount;
+    boolean isTimedOut() {
+        return source.isTimedOut();
+    }
+
+    /** Returns the number of its unacked messages if it has timed out, and otherwise 0. */
+    long lateCount() {
+        return displaced || isTimedOut() ? unackedCount : 0;
     }
 
     /**
@@ -296,6 +304,7 @@ final class RabbitConsumer {
     private void ended(ErrorCode code) {
         leaving = true;
         lost = code != ErrorCode.NOT_FOUND;
+        displaced = code == ErrorCode.ALREADY_EXISTS;
         releaseHeld();
         channel.consumers.closed(this, code);
         stopped.tryComplete();

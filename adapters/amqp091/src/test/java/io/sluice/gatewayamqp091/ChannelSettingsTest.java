@@ -193,6 +193,85 @@ final class ChannelSettingsTest extends RabbitClientFixture {
     }
 
     @Test
+    void aMessageThatWasRequeuedWhileItWaitedForTheChannelRunsOnlyOnce() throws IOException {
+        declare("timed", Map.of(TIMEOUT, 2_000));
+        call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
+        consumeWith("jobs", Map.of());
+        consumeWith("timed", Map.of());
+        publish("jobs", 1);
+        next(Basic.Deliver.class);
+        publish("timed", 1);
+        rig.passEverywhere(70_000);
+        call(new Basic.Get(0, "timed", true), Basic.GetOk.class);
+
+        send(1, new Basic.Ack(1, false));
+        rig.passEverywhere(500);
+        assertThat(socket.in.readableBytes()).isZero();
+        publish("timed", 1);
+        rig.passEverywhere(500);
+        assertThat(next(Basic.Deliver.class).getRedelivered()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aJobOfADeletedQueueBlocksNoOtherConsumerOfItsChannel(int formatsBack) throws IOException {
+        AdapterRig node = new AdapterRig(false, FormatFeature.TIMED_OUT_CONSUMERS.since() - formatsBack);
+        RabbitClientFixture client = new RabbitClientFixture(node) {};
+        client.openChannel();
+        client.call(new Queue.Declare(0, "gone", false, true, false, false, false, Map.of()), Queue.DeclareOk.class);
+        client.call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
+        client.call(new Basic.Consume(0, "gone", "a", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
+        client.call(new Basic.Consume(0, "jobs", "b", false, false, true, false, Map.of()), Basic.ConsumeOk.class);
+        client.publish("gone", 1);
+        client.next(Basic.Deliver.class);
+        client.call(new Queue.Delete(0, "gone", false, false, false), Queue.DeleteOk.class);
+        client.publish("jobs", 1);
+        node.passEverywhere(5_000);
+        assertThat(node.jobs().unacked()).isOne();
+
+        client.send(1, new Basic.Ack(1, false));
+        node.passEverywhere(500);
+        assertThat(client.next(Basic.Deliver.class).getRedelivered()).isFalse();
+    }
+
+    @Test
+    void theConsumerArgumentStillAppliesWhenTheQueueGetsPartitions() throws IOException {
+        consumeWith("jobs", Map.of(TIMEOUT, 5_000));
+        rig.admin.redefine("amqp/jobs", Map.of("partitions", 2L));
+        rig.passEverywhere(2_000);
+        publish("jobs", 1);
+        next(Basic.Deliver.class);
+        rig.passEverywhere(4_500);
+        call(new Basic.Get(0, "jobs", true), Basic.GetEmpty.class);
+        rig.passEverywhere(1_500);
+        call(new Basic.Get(0, "jobs", true), Basic.GetOk.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void aBlockedConsumerTakesNothingFromAddedPartitions(long partitions) throws IOException {
+        declare("timed", Map.of(TIMEOUT, 2_000));
+        rig.admin.makeQueue("amqp/other", Map.of("partitions", partitions));
+        call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
+        consumeWith("timed", Map.of());
+        consumeWith("other", Map.of());
+        publish("timed", 1);
+        next(Basic.Deliver.class);
+        publish("other", 1);
+        rig.passEverywhere(5_000);
+
+        rig.admin.redefine("amqp/other", Map.of("partitions", 3L));
+        rig.passEverywhere(2_000);
+        RabbitClientFixture publisher = new RabbitClientFixture(rig) {};
+        publisher.openChannel();
+        publisher.publish("other", 8);
+        rig.passEverywhere(2_000);
+        for (int i = 0; i < 9; i++) {
+            call(new Basic.Get(0, "other", true), Basic.GetOk.class);
+        }
+    }
+
+    @Test
     void aStreamAndAnExclusiveQueueAcceptTheQueueArgument() throws IOException {
         declare("log", Map.of("x-queue-type", "stream", TIMEOUT, 5_000));
         call(

@@ -90,6 +90,12 @@ public final class AckTimeout implements AckTiming {
         }
     }
 
+    /** Continues with the settings of the consumer that this one replaces because its queue now has partitions. */
+    public void inheritSettings(AckTimeout earlier) {
+        writtenTag = earlier.writtenTag;
+        timer.setOwnTimeout(earlier.timer.ownTimeoutMs());
+    }
+
     private void report(TimeoutState state) {
         if (state == TimeoutState.NONE) {
             timer.spareFollowers();

@@ -136,7 +136,7 @@ public final class Deliveries {
     }
 
     /** Returns the ack timeout. Must not be called for a part of a merged consumer, or before {@link #open}. */
-    AckTimeout ackTimeout() {
+    public AckTimeout ackTimeout() {
         return Objects.requireNonNull(timeout).timeout;
     }
 

@@ -77,10 +77,10 @@ public final class TimeoutRecovery {
 
     /** Changes the state without an event, because another consumer of the client has timed out or recovered. */
     void setBlocked(boolean blocked) {
-        if (!blocked) {
+        if (blocked) {
+            enter(isTimedOut() ? state : TimeoutState.RESPONSIVE);
+        } else {
             recover();
-        } else if (!isTimedOut()) {
-            enter(TimeoutState.RESPONSIVE);
         }
     }
 

@@ -154,6 +154,7 @@ public final class MergedConsumer implements ClientConsumer {
         opening.onAdopted();
         handles.replace(handle, this);
         prefetch.inherit(first.prefetch());
+        ackTimeout.timeout.inheritSettings(first.deliveries().ackTimeout());
         ConsumerPart part = parts.adopt(first);
         tags.inherit(part, byKey, byKey && requeuedAny);
         frames.inherit(part);

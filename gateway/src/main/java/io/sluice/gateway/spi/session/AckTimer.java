@@ -117,6 +117,11 @@ public final class AckTimer {
         enforce(timeoutMs);
     }
 
+    /** Returns the value of {@link #setOwnTimeout}, or 0. */
+    public long ownTimeoutMs() {
+        return ownTimeoutMs;
+    }
+
     public void restart() {
         sinceMs = tag == 0 ? 0 : nowMs();
     }
