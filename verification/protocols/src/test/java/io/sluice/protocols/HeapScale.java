@@ -65,6 +65,9 @@ final class HeapScale implements BeforeAllCallback, AfterAllCallback {
         sluice.beforeAll(context);
         Account tenant = newTenant();
         tenant.admin("PUT", "/groups/g", "{\"queues\":[{\"name\":\"q\"}]}");
+        // A log allocates a read buffer of 1 MB when its machine first misses the cache. A replay does so now.
+        sluice.cluster().kill(0);
+        sluice.cluster().start(0);
         cacheFiller = tenant.connect().publisher("g");
     }
 
