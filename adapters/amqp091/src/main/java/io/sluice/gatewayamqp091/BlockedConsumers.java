@@ -1,7 +1,8 @@
 package io.sluice.gatewayamqp091;
 
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The consumers that wait for their channel's global prefetch while late messages alone fill it.
@@ -10,14 +11,13 @@ import java.util.List;
  * deliver messages that the channel cannot take. Such a consumer releases them, and counts as timed out until the
  * prefetch has room. A consumer with unacked messages of its own is left to its own ack timeout.
  *
- * <p>A consumer is also blocked if a delivery has waited so long that it timed out. The shard has requeued that
- * message, so the client must not get the waiting copy.
+ * <p>A consumer is also blocked if it times out because a delivery has waited for the prefetch too long.
  */
 final class BlockedConsumers {
     private static final int CHECK_INTERVAL_MS = 1_000;
 
     private final RabbitChannel channel;
-    private final List<RabbitConsumer> blocked = new ArrayList<>();
+    private final Set<RabbitConsumer> blocked = new LinkedHashSet<>();
     private boolean armed;
 
     BlockedConsumers(RabbitChannel channel) {
@@ -40,11 +40,19 @@ final class BlockedConsumers {
         }
         boolean filledByLate = channel.consumers.isFilledByLateMessages();
         for (RabbitConsumer consumer : waiting) {
-            if ((filledByLate || consumer.isTimedOut()) && consumer.block()) {
-                blocked.add(consumer);
+            consumer.releaseIfTimedOut();
+            if (filledByLate) {
+                add(consumer);
             }
         }
         watch();
+    }
+
+    /** Blocks the consumer, unless {@link RabbitConsumer#block} declines. */
+    void add(RabbitConsumer consumer) {
+        if (consumer.block()) {
+            blocked.add(consumer);
+        }
     }
 
     /** Call it when the prefetch has room. */

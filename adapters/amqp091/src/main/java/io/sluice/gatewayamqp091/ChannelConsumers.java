@@ -39,7 +39,7 @@ final class ChannelConsumers {
     /** Also the cancelled ones that still have unacked messages. */
     private final Set<RabbitConsumer> open = new LinkedHashSet<>();
     /** The closed consumers whose late messages the client has not settled. */
-    private final Set<RabbitConsumer> displaced = new LinkedHashSet<>();
+    private final Set<RabbitConsumer> ended = new LinkedHashSet<>();
     /** Those with deliveries that are not written yet; they take turns. */
     private final Set<RabbitConsumer> due = new LinkedHashSet<>();
 
@@ -203,8 +203,8 @@ final class ChannelConsumers {
     void closed(RabbitConsumer consumer, ErrorCode code) {
         open.remove(consumer);
         blocked.forget(consumer);
-        displaced.add(consumer);
-        displaced.removeIf(each -> each.lateCount() == 0);
+        ended.add(consumer);
+        ended.removeIf(each -> each.lateCount() == 0);
         lostCount += code == ErrorCode.NOT_FOUND ? 0 : 1;
         String tag = consumer.request().tag();
         if (!consumer.equals(byTag.get(tag)) || !channel.takesDeliveries()) {
@@ -265,6 +265,12 @@ final class ChannelConsumers {
         unblockIfRoom();
     }
 
+    /** Blocks a consumer that has timed out, until the prefetch has room. That may be at once. */
+    void block(RabbitConsumer consumer) {
+        blocked.add(consumer);
+        unblockIfRoom();
+    }
+
     private void unblockIfRoom() {
         if (unackedCount < global.count()) {
             blocked.unblockAll();
@@ -283,9 +289,9 @@ final class ChannelConsumers {
                 .toList();
     }
 
-    /** Returns whether the messages of consumers that have timed out fill the global prefetch alone. */
+    /** Returns whether late messages fill the global prefetch alone. */
     boolean isFilledByLateMessages() {
-        long lateCount = Stream.concat(open.stream(), displaced.stream())
+        long lateCount = Stream.concat(open.stream(), ended.stream())
                 .mapToLong(RabbitConsumer::lateCount)
                 .sum();
         return lateCount >= global.count();

@@ -47,8 +47,8 @@ final class RabbitConsumer {
     private boolean blocked;
     private boolean leaving;
     private boolean lost;
-    /** Whether it had timed out as an exclusive consumer, and another consumer has taken its place. */
-    private boolean displaced;
+    /** Whether it is known to have timed out before it ended. */
+    private boolean endedLate;
 
     RabbitConsumer(RabbitChannel channel, ConsumeRequest request, AdapterConsumer source) {
         this.channel = channel;
@@ -102,11 +102,7 @@ final class RabbitConsumer {
     }
 
     void deliver() {
-        if (blocked && !held.isEmpty()) {
-            // A partition that was added since does not know of the block.
-            source.setBlocked(true);
-            releaseHeld();
-        }
+        releaseIfTimedOut();
         while (!held.isEmpty() && mayDeliver()) {
             Delivery<?> next = held.first();
             Reservation room = Reservation.forOutput(
@@ -154,28 +150,46 @@ final class RabbitConsumer {
         session.writer.deliver(channel.number, request.tag(), tag, run.deliveryCount() > 1, message);
     }
 
-    boolean isTimedOut() {
-        return source.isTimedOut();
+    /** Returns the number of its unacked messages if they are late or have returned to the queue, and otherwise 0. */
+    long lateCount() {
+        return lost || endedLate || source.isTimedOut() ? unackedCount : 0;
     }
 
-    /** Returns the number of its unacked messages if it has timed out, and otherwise 0. */
-    long lateCount() {
-        return displaced || isTimedOut() ? unackedCount : 0;
+    /**
+     * Releases the waiting deliveries of a consumer that has timed out. The shard may have requeued them already, so
+     * the client must not get these copies.
+     */
+    void releaseIfTimedOut() {
+        if (held.isEmpty()) {
+            return;
+        }
+        if (blocked) {
+            // A partition that was added since does not know of the block.
+            source.setBlocked(true);
+            releaseHeld();
+        } else if (source.isTimedOut()) {
+            // Without an unacked message to settle, only the end of a block lets it recover.
+            channel.consumers.block(this);
+            releaseHeld();
+        }
     }
 
     /**
      * Releases the waiting deliveries, and takes no more until {@link #unblock}.
      *
-     * @return false if it has unacked messages or is ending, and therefore stays as it is
+     * @return false if it stays as it is, because it has unacked messages or is ending, or because the cluster's format
+     *     version has no blocks
      */
     boolean block() {
         if (unackedCount > 0 || leaving) {
             return false;
         }
-        blocked = true;
         source.setBlocked(true);
-        releaseHeld();
-        return true;
+        blocked = source.isTimedOut();
+        if (blocked) {
+            releaseHeld();
+        }
+        return blocked;
     }
 
     /** Waits for the releases, since a delivery that is still on its way would overtake the released ones. */
@@ -195,6 +209,7 @@ final class RabbitConsumer {
     }
 
     void settle(TagOutcome outcome, long firstTag, long lastTag) {
+        releaseIfTimedOut();
         sendAndAwait(outcome, RequeueReason.NONE, firstTag, lastTag);
         forget(lastTag - firstTag + 1);
     }
@@ -304,7 +319,7 @@ final class RabbitConsumer {
     private void ended(ErrorCode code) {
         leaving = true;
         lost = code != ErrorCode.NOT_FOUND;
-        displaced = code == ErrorCode.ALREADY_EXISTS;
+        endedLate = source.isTimedOut();
         releaseHeld();
         channel.consumers.closed(this, code);
         stopped.tryComplete();

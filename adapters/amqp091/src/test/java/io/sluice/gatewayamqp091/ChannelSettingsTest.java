@@ -193,7 +193,44 @@ final class ChannelSettingsTest extends RabbitClientFixture {
     }
 
     @Test
-    void aMessageThatWasRequeuedWhileItWaitedForTheChannelRunsOnlyOnce() throws IOException {
+    void aMessageThatWaitedBehindALateOneRunsOnlyOnce() throws IOException {
+        declare("timed", Map.of(TIMEOUT, 2_000));
+        call(new Basic.Qos(0, 2, true), Basic.QosOk.class);
+        consumeWith("jobs", Map.of());
+        consumeWith("timed", Map.of());
+        publish("timed", 1);
+        next(Basic.Deliver.class);
+        rig.passEverywhere(1_000);
+        publish("jobs", 1);
+        next(Basic.Deliver.class);
+        publish("timed", 1);
+        rig.passEverywhere(90_000);
+        call(new Basic.Get(0, "timed", true), Basic.GetOk.class);
+        call(new Basic.Get(0, "timed", true), Basic.GetOk.class);
+
+        send(1, new Basic.Ack(1, false));
+        rig.passEverywhere(500);
+        assertThat(socket.in.readableBytes()).isZero();
+    }
+
+    @Test
+    void aLateMessageOfADeletedQueueStillBlocksItsChannel() throws IOException {
+        declare("timed", Map.of(TIMEOUT, 2_000));
+        call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
+        consumeWith("timed", Map.of());
+        consumeWith("jobs", Map.of());
+        publish("timed", 1);
+        next(Basic.Deliver.class);
+        rig.passEverywhere(3_000);
+        call(new Queue.Delete(0, "timed", false, false, false), Queue.DeleteOk.class);
+        publish("jobs", 1);
+        rig.passEverywhere(2_500);
+        assertThat(rig.jobs().ready()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5_000})
+    void aMessageThatWasRequeuedWhileItWaitedForTheChannelRunsOnlyOnce(int ackAfterMs) throws IOException {
         declare("timed", Map.of(TIMEOUT, 2_000));
         call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
         consumeWith("jobs", Map.of());
@@ -201,7 +238,10 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         publish("jobs", 1);
         next(Basic.Deliver.class);
         publish("timed", 1);
-        rig.passEverywhere(70_000);
+        for (int i = 0; i < 7_000 && rig.stats("amqp/timed").ready() == 0; i++) {
+            rig.passEverywhere(10);
+        }
+        rig.passEverywhere(ackAfterMs);
         call(new Basic.Get(0, "timed", true), Basic.GetOk.class);
 
         send(1, new Basic.Ack(1, false));
