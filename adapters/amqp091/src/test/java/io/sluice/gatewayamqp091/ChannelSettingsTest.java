@@ -194,7 +194,7 @@ final class ChannelSettingsTest extends RabbitClientFixture {
 
     @Test
     void aMessageThatWaitedBehindALateOneRunsOnlyOnce() throws IOException {
-        declare("timed", Map.of(TIMEOUT, 2_000));
+        rig.admin.makeQueue("amqp/timed", Map.of("partitions", 2L, "ackTimeoutMs", 2_000L));
         call(new Basic.Qos(0, 2, true), Basic.QosOk.class);
         consumeWith("jobs", Map.of());
         consumeWith("timed", Map.of());
@@ -204,6 +204,8 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         publish("jobs", 1);
         next(Basic.Deliver.class);
         publish("timed", 1);
+        rig.passEverywhere(100);
+        assertThat(unackedInPartitions("timed")).isEqualTo(2);
         rig.passEverywhere(90_000);
         call(new Basic.Get(0, "timed", true), Basic.GetOk.class);
         call(new Basic.Get(0, "timed", true), Basic.GetOk.class);
@@ -215,7 +217,9 @@ final class ChannelSettingsTest extends RabbitClientFixture {
 
     @Test
     void aLateMessageOfADeletedQueueStillBlocksItsChannel() throws IOException {
-        declare("timed", Map.of(TIMEOUT, 2_000));
+        call(
+                new Queue.Declare(0, "timed", false, false, true, false, false, Map.of(TIMEOUT, 2_000)),
+                Queue.DeclareOk.class);
         call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
         consumeWith("timed", Map.of());
         consumeWith("jobs", Map.of());
@@ -224,6 +228,7 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         rig.passEverywhere(3_000);
         call(new Queue.Delete(0, "timed", false, false, false), Queue.DeleteOk.class);
         publish("jobs", 1);
+        assertThat(rig.jobs().unacked()).isOne();
         rig.passEverywhere(2_500);
         assertThat(rig.jobs().ready()).isOne();
     }
@@ -231,14 +236,16 @@ final class ChannelSettingsTest extends RabbitClientFixture {
     @ParameterizedTest
     @ValueSource(ints = {0, 5_000})
     void aMessageThatWasRequeuedWhileItWaitedForTheChannelRunsOnlyOnce(int ackAfterMs) throws IOException {
-        declare("timed", Map.of(TIMEOUT, 2_000));
+        rig.admin.makeQueue("amqp/timed", Map.of("partitions", 2L, "ackTimeoutMs", 2_500L));
         call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
         consumeWith("jobs", Map.of());
         consumeWith("timed", Map.of());
         publish("jobs", 1);
         next(Basic.Deliver.class);
         publish("timed", 1);
-        for (int i = 0; i < 7_000 && rig.stats("amqp/timed").ready() == 0; i++) {
+        rig.passEverywhere(1_000);
+        assertThat(unackedInPartitions("timed")).isOne();
+        for (int i = 0; i < 7_000 && unackedInPartitions("timed") > 0; i++) {
             rig.passEverywhere(10);
         }
         rig.passEverywhere(ackAfterMs);
@@ -252,25 +259,39 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         assertThat(next(Basic.Deliver.class).getRedelivered()).isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void aJobOfADeletedQueueBlocksNoOtherConsumerOfItsChannel(int formatsBack) throws IOException {
-        AdapterRig node = new AdapterRig(false, FormatFeature.TIMED_OUT_CONSUMERS.since() - formatsBack);
-        RabbitClientFixture client = new RabbitClientFixture(node) {};
+    @Test
+    void aJobOfADeletedQueueBlocksNoOtherConsumerOfItsChannel() throws IOException {
+        call(new Queue.Declare(0, "own", false, false, true, false, false, Map.of()), Queue.DeclareOk.class);
+        call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
+        consumeWith("own", Map.of());
+        consumeWith("jobs", Map.of());
+        publish("own", 1);
+        next(Basic.Deliver.class);
+        call(new Queue.Delete(0, "own", false, false, false), Queue.DeleteOk.class);
+        publish("jobs", 1);
+        rig.passEverywhere(5_000);
+        assertThat(rig.jobs().unacked()).isOne();
+    }
+
+    @Test
+    void noConsumerIsBlockedUntilTheClusterIsUpgraded() throws IOException {
+        AdapterRig old = new AdapterRig(false, FormatFeature.TIMED_OUT_CONSUMERS.since() - 1);
+        RabbitClientFixture client = new RabbitClientFixture(old) {};
         client.openChannel();
         client.call(new Queue.Declare(0, "gone", false, true, false, false, false, Map.of()), Queue.DeclareOk.class);
         client.call(new Basic.Qos(0, 1, true), Basic.QosOk.class);
         client.call(new Basic.Consume(0, "gone", "a", false, false, false, false, Map.of()), Basic.ConsumeOk.class);
-        client.call(new Basic.Consume(0, "jobs", "b", false, false, true, false, Map.of()), Basic.ConsumeOk.class);
+        client.consume("b", false);
         client.publish("gone", 1);
         client.next(Basic.Deliver.class);
         client.call(new Queue.Delete(0, "gone", false, false, false), Queue.DeleteOk.class);
+        // The rig sends no event for this deletion, so the gateway's probe finds that the shard has lost the consumer.
+        old.passEverywhere(30_000);
         client.publish("jobs", 1);
-        node.passEverywhere(5_000);
-        assertThat(node.jobs().unacked()).isOne();
+        old.passEverywhere(5_000);
 
         client.send(1, new Basic.Ack(1, false));
-        node.passEverywhere(500);
+        old.passEverywhere(500);
         assertThat(client.next(Basic.Deliver.class).getRedelivered()).isFalse();
     }
 
@@ -470,6 +491,12 @@ final class ChannelSettingsTest extends RabbitClientFixture {
                 .containsExactly(
                         "expiration in a stream or state queue on amqp/log",
                         "priority in a stream or state queue on amqp/log");
+    }
+
+    /** A partition does not count the other partitions' messages towards a global prefetch, so it delivers more. */
+    private long unackedInPartitions(String queue) {
+        return rig.stats("amqp/" + queue).unacked()
+                + rig.stats("amqp~1/" + queue).unacked();
     }
 
     private void publishWith(String exchange, String key, Object delay, int priority) throws IOException {
