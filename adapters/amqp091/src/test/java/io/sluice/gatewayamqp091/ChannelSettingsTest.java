@@ -6,6 +6,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Exchange;
 import com.rabbitmq.client.impl.AMQImpl.Queue;
+import com.rabbitmq.client.impl.AMQImpl.Tx;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.FakeQueueAdmin;
@@ -78,6 +79,18 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         assertThat(rig.stats("amqp/timed").unacked()).isOne();
         rig.passEverywhere(1_000);
         assertThat(rig.stats("amqp/timed").unacked()).isZero();
+    }
+
+    @Test
+    void anOpenTransactionDelaysNoTimeout() throws IOException {
+        declare("timed", Map.of(TIMEOUT, 2_000));
+        publish("timed", 1);
+        consumeWith("timed", Map.of());
+        next(Basic.Deliver.class);
+        call(new Tx.Select(), Tx.SelectOk.class);
+        publish("jobs", 1);
+        rig.passEverywhere(3_000);
+        assertThat(rig.stats("amqp/timed").ready()).isOne();
     }
 
     @Test

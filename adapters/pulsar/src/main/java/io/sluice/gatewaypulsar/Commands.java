@@ -12,6 +12,7 @@ import io.sluice.gatewaypulsar.wire.ProducerRequest;
 import io.sluice.gatewaypulsar.wire.Reply;
 import io.sluice.gatewaypulsar.wire.SubscribeRequest;
 import io.vertx.core.Future;
+import java.util.function.LongConsumer;
 
 /**
  * Passes each command of a client that has logged in to the class that serves it, and writes the response. A request
@@ -70,11 +71,13 @@ final class Commands {
         }
         if (command.awaitsResponse()) {
             long heldBytes = response.isComplete() ? 0 : REQUEST_BYTES + 2L * command.sizeBytes();
-            link.hold(heldBytes);
+            // A standby repeats its SUBSCRIBE to a busy subscription for ever, and each attempt waits.
+            LongConsumer charge = command.type() == CommandType.SUBSCRIBE ? link::retain : link::hold;
+            charge.accept(heldBytes);
             response.otherwise(cause -> Reply.refusal(
                             command.type(), command.requestId(), command.ownerId(), PulsarLoop.explain(cause)))
                     .onSuccess(reply -> {
-                        link.hold(-heldBytes);
+                        charge.accept(-heldBytes);
                         link.send(reply);
                     });
         }

@@ -227,9 +227,19 @@ final class PulsarLink extends SocketAdapterClient {
 
     /** Charges what a command keeps until its response. Less than 0 gives back. */
     void hold(long bytes) {
+        wire.inflow().charge(bytes);
+        countHeld(bytes);
+    }
+
+    /** Like {@link #hold}, for a command that stops no ack timeout while it waits. */
+    void retain(long bytes) {
+        wire.inflow().retain(bytes);
+        countHeld(bytes);
+    }
+
+    private void countHeld(long bytes) {
         boolean wasFull = heldBytes > MAX_HELD_BYTES;
         heldBytes += bytes;
-        wire.inflow().charge(bytes);
         if (wasFull != heldBytes > MAX_HELD_BYTES) {
             input.pause(!wasFull);
         }

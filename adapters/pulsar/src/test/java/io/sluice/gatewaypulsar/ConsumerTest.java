@@ -271,6 +271,18 @@ class ConsumerTest {
     }
 
     @Test
+    void aSubscribeThatWaitsForABusySubscriptionDelaysNoAckTimeout() {
+        rig.node.admin.redefine(PulsarRig.STREAM, Map.of("form", "stream", "ackTimeoutMs", 2_000L));
+        rig.fill(3);
+        client.ask(WireClient.subscribe(SubType.Exclusive, 1, each -> each.setSubscription("busy")), Type.SUCCESS);
+        WireClient hung = failoverAtLevel(0);
+        WireClient backup = failoverAtLevel(1);
+        hung.tell(WireClient.subscribe(SubType.Exclusive, 2, each -> each.setSubscription("busy")));
+        rig.node.passEverywhere(3_000);
+        assertThat(backup.types()).contains(Type.MESSAGE);
+    }
+
+    @Test
     void deliversEverythingAgainToAClientThatRepeatsItsSubscribe() {
         rig.fill(3);
         client.withConsumer(SubType.Exclusive, 10).all();

@@ -50,6 +50,9 @@ public final class ChargedInflow implements Inflow {
     private long arrivedBytes;
     private long chargedBytes;
     private long bufferedBytes;
+    /** The part of {@link #bufferedBytes} that delays nothing; see {@link #retain}. */
+    private long retainedBytes;
+
     private long begunNs;
     private long restUntilNs;
     private boolean stopped;
@@ -192,8 +195,14 @@ public final class ChargedInflow implements Inflow {
     }
 
     @Override
-    public boolean hasChargedBytes() {
-        return bufferedBytes > 0;
+    public void retain(long bytes) {
+        retainedBytes += bytes;
+        charge(bytes);
+    }
+
+    @Override
+    public boolean hasWaitingInput() {
+        return bufferedBytes > retainedBytes;
     }
 
     @Override

@@ -56,7 +56,7 @@ final class ClientDelayTracker {
 
     private boolean isDelayedNow() {
         return !scope.peer.isReading()
-                || scope.peer.inflow().hasChargedBytes()
+                || scope.peer.inflow().hasWaitingInput()
                 || !producers.opening().isEmpty()
                 || producers.open().stream().anyMatch(each -> each.awaitsCredit() || each.room() <= 0);
     }

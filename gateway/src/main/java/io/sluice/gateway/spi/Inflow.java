@@ -52,8 +52,14 @@ public interface Inflow {
     /** Charges whole messages or requests that the protocol buffers. A negative number releases bytes. */
     void charge(long bytes);
 
+    /**
+     * Like {@link #charge}, for something that delays neither the client's publishes nor its acks, such as an open
+     * transaction. Ack timeouts keep running meanwhile.
+     */
+    void retain(long bytes);
+
     /** Returns whether any bytes are currently charged by {@link #charge} or {@link #postpone}. */
-    boolean hasChargedBytes();
+    boolean hasWaitingInput();
 
     /** Returns whether the tenant would stay within its share of memory if this much more were charged. */
     boolean hasRoomFor(long bytes);

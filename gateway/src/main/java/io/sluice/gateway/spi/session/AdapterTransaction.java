@@ -85,7 +85,7 @@ public final class AdapterTransaction {
     private void charge(long bytes) {
         bufferedBytes += bytes;
         session.uncommittedBytes += bytes;
-        session.peer.inflow().charge(bytes);
+        session.peer.inflow().retain(bytes);
     }
 
     /** Adds a settlement of a range of tags. It is merged with the previous one if it continues that. */
