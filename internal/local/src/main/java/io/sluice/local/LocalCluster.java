@@ -132,7 +132,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private static List<LocalNodeSpec> specs(Spec spec) throws IOException {
-        Files.createDirectories(spec.node().data());
+        SecretFile.createDirectories(spec.node().data());
         Path tokenFile = spec.node().data().resolve("admin.token");
         SecretFile.provide(tokenFile, "sla_");
         String token = Files.readString(tokenFile);
@@ -191,7 +191,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private static void writeToken(Path data, String token) throws IOException {
-        Files.createDirectories(data);
+        SecretFile.createDirectories(data);
         Path file = data.resolve("admin.token");
         if (!Files.exists(file)) {
             SecretFile.write(file, token);

@@ -52,7 +52,7 @@ final class NodeStart {
     private Duration cpuAtProgress = Duration.ZERO;
 
     private NodeStart(LocalNodeSpec spec, NodeLauncher launcher) throws IOException {
-        Files.createDirectories(spec.data());
+        SecretFile.createDirectories(spec.data());
         this.spec = spec;
         logFile = spec.data().resolveSibling(spec.data().getFileName() + ".log");
         logStartBytes = logFile.toFile().length();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -28,13 +29,20 @@ public final class SecretFile {
         }
     }
 
+    /** Creates a directory and its missing parents for their owner alone, so that a node accepts each as its own. */
+    static void createDirectories(Path directory) throws IOException {
+        Files.createDirectories(directory, withMode(directory, "rwx------"));
+    }
+
+    private static FileAttribute<?>[] withMode(Path path, String mode) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
+                : new FileAttribute<?>[0];
+    }
+
     /** Readable by its owner alone before anything is in it. */
     static void write(Path file, String text) throws IOException {
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        } else {
-            Files.createFile(file);
-        }
+        Files.createFile(file, withMode(file, "rw-------"));
         Files.writeString(file, text, StandardOpenOption.WRITE);
     }
 }

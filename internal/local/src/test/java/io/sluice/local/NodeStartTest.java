@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,16 @@ class NodeStartTest {
                             .start());
                     return processes.get(processes.size() - 1);
                 });
+    }
+
+    /** {@code ./sluice up} refuses a {@code data} that others can read, once the demo has put its files there. */
+    @Test
+    void theCreatedParentOfADataDirectoryIsPrivate() throws IOException {
+        Path parent = data.resolve("data");
+        data = parent.resolve("cluster");
+        start(30_000, SERVES, SERVES, SERVES).close();
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(parent)))
+                .isEqualTo("rwx------");
     }
 
     @Test
