@@ -58,7 +58,7 @@ public final class IgnoredSettingsCommand implements Callable<Integer> {
         }
         boolean complete = page.path("complete").asBoolean();
         if (!complete) {
-            admin.say("warning: a node did not respond, so its reports are missing: run the command again");
+            admin.say("warning: a node did not respond, so its reports are missing: find it with ./sluice node status");
         }
         return check && !(complete && rows.isEmpty()) ? 1 : 0;
     }
