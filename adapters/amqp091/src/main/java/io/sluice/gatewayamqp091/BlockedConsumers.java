@@ -40,7 +40,7 @@ final class BlockedConsumers {
         }
         boolean filledByLate = channel.consumers.isFilledByLateMessages();
         for (RabbitConsumer consumer : waiting) {
-            consumer.releaseIfTimedOut();
+            consumer.releaseIfBlocked();
             if (filledByLate) {
                 add(consumer);
             }

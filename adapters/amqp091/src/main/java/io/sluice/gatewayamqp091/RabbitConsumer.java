@@ -102,7 +102,7 @@ final class RabbitConsumer {
     }
 
     void deliver() {
-        releaseIfTimedOut();
+        releaseIfBlocked();
         while (!held.isEmpty() && mayDeliver()) {
             Delivery<?> next = held.first();
             Reservation room = Reservation.forOutput(
@@ -156,10 +156,11 @@ final class RabbitConsumer {
     }
 
     /**
-     * Releases the waiting deliveries of a consumer that has timed out. The shard may have requeued them already, so
-     * the client must not get these copies.
+     * Releases the waiting deliveries of a blocked consumer. Blocks one that has timed out on a waiting delivery, since
+     * the shard has requeued that message. After the timeout of a written message, the deliveries stay: those that
+     * still wait in the gateway would overtake released ones.
      */
-    void releaseIfTimedOut() {
+    void releaseIfBlocked() {
         if (held.isEmpty()) {
             return;
         }
@@ -167,10 +168,8 @@ final class RabbitConsumer {
             // A partition that was added since does not know of the block.
             source.setBlocked(true);
             releaseHeld();
-        } else if (source.isTimedOut()) {
-            // Without an unacked message to settle, only the end of a block lets it recover.
+        } else if (unackedCount == 0 && source.isTimedOut()) {
             channel.consumers.block(this);
-            releaseHeld();
         }
     }
 
@@ -209,7 +208,6 @@ final class RabbitConsumer {
     }
 
     void settle(TagOutcome outcome, long firstTag, long lastTag) {
-        releaseIfTimedOut();
         sendAndAwait(outcome, RequeueReason.NONE, firstTag, lastTag);
         forget(lastTag - firstTag + 1);
     }

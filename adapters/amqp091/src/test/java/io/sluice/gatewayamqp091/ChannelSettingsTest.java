@@ -11,8 +11,11 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.FakeQueueAdmin;
 import io.sluice.gatewayamqp091.message.ReplyNames;
+import io.sluice.metrics.Event;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RabbitArguments;
@@ -205,27 +208,31 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         send(1, new Basic.Ack(next(Basic.Deliver.class).getDeliveryTag(), false));
     }
 
-    @Test
-    void aMessageThatWaitedBehindALateOneRunsOnlyOnce() throws IOException {
-        rig.admin.makeQueue("amqp/timed", Map.of("partitions", 2L, "ackTimeoutMs", 2_000L));
-        call(new Basic.Qos(0, 2, true), Basic.QosOk.class);
-        consumeWith("jobs", Map.of());
-        consumeWith("timed", Map.of());
-        publish("timed", 1);
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void aConsumerWhoseTimeoutExpiresDuringItsCommitGetsFurtherMessages(long partitions) throws IOException {
+        rig.admin.makeQueue("amqp/timed", Map.of("partitions", partitions));
+        consumeWith("timed", Map.of(TIMEOUT, 2_000));
+        // A transaction can ack only a message of partition 0 together with a publish to another queue.
+        rig.publish("amqp/timed", MessageWriter.toBuffer(Message.of("first")));
         next(Basic.Deliver.class);
-        rig.passEverywhere(1_000);
+        call(new Tx.Select(), Tx.SelectOk.class);
         publish("jobs", 1);
-        next(Basic.Deliver.class);
-        publish("timed", 1);
-        rig.passEverywhere(100);
-        assertThat(unackedInPartitions("timed")).isEqualTo(2);
-        rig.passEverywhere(90_000);
-        call(new Basic.Get(0, "timed", true), Basic.GetOk.class);
-        call(new Basic.Get(0, "timed", true), Basic.GetOk.class);
-
+        call(new Tx.Commit(), Tx.CommitOk.class);
         send(1, new Basic.Ack(1, false));
+        publish("jobs", 1);
+        rig.passEverywhere(1_700);
+        rig.shards.hold();
+        send(1, new Tx.Commit());
+        rig.passEverywhere(400);
+        assertThat(rig.meters.events().find("acme", event -> event.kind() == Event.Kind.CONSUMER_HUNG, 1))
+                .hasSize(1);
+        rig.release();
+        next(Tx.CommitOk.class);
+
+        rig.publish("amqp/timed", MessageWriter.toBuffer(Message.of("second")));
         rig.passEverywhere(500);
-        assertThat(socket.in.readableBytes()).isZero();
+        assertThat(next(Basic.Deliver.class).getRedelivered()).isFalse();
     }
 
     @Test

@@ -167,9 +167,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
 
     @Override
     public List<Span> locate(long firstTag, long lastTag) {
-        if (deliveries.isTimedOut()) {
-            deliveries.ackTimeout().recovery.onProgress();
-        }
+        recoverIfTimedOut();
         return isActive() && lastTag <= deliveries.sentTag() ? List.of(new Span(this, firstTag, lastTag)) : List.of();
     }
 
@@ -228,7 +226,15 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
 
     @Override
     public void onCommitted(Outcome outcome, long firstTag, long lastTag) {
+        recoverIfTimedOut();
         settlements.onSettled(outcome, firstTag, lastTag);
+    }
+
+    /** Both ends of a commit count as progress, since the timeout can expire between them. */
+    private void recoverIfTimedOut() {
+        if (deliveries.isTimedOut()) {
+            deliveries.ackTimeout().recovery.onProgress();
+        }
     }
 
     @Override

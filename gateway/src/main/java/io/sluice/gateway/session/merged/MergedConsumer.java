@@ -274,6 +274,7 @@ public final class MergedConsumer implements ClientConsumer {
 
     @Override
     public void onCommitted(Outcome outcome, long firstTag, long lastTag) {
+        ackTimeout.timeout.recovery.onProgress();
         ackTimeout.onSettled(Ranges.of(firstTag, lastTag));
         long oldestTag = progress.oldestTag();
         settlements.onCommitted(outcome, firstTag, lastTag);
