@@ -230,7 +230,9 @@ final class ChannelSettingsTest extends RabbitClientFixture {
         rig.release();
         next(Tx.CommitOk.class);
 
-        rig.publish("amqp/timed", MessageWriter.toBuffer(Message.of("second")));
+        RabbitClientFixture publisher = new RabbitClientFixture(rig) {};
+        publisher.openChannel();
+        publisher.publish("timed", 1);
         rig.passEverywhere(500);
         assertThat(next(Basic.Deliver.class).getRedelivered()).isFalse();
     }
