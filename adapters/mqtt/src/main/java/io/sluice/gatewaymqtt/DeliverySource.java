@@ -24,6 +24,12 @@ final class DeliverySource {
     @Nullable
     AdapterConsumer consumer;
 
+    /** The last tag that has arrived for the client. */
+    long lastTag;
+
+    /** The deliveries up to this tag have timed out while they waited, and must not be written. */
+    long expiredTag;
+
     /** Whether it reads from a {@link StreamPlace}, which no other session shares. */
     private boolean keepsPlace;
 

@@ -126,6 +126,11 @@ final class ExactDeliveries {
         return flights.size() - restoredCount;
     }
 
+    /** Whether a message of this consumer is in flight. */
+    boolean has(DeliverySource source) {
+        return flights.values().stream().anyMatch(flight -> source.equals(flight.source));
+    }
+
     /** Whether a PUBLISH waits for its entry. Later messages must not overtake it. */
     boolean isSaving() {
         return savingCount > 0;

@@ -9,6 +9,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.sluice.gateway.spi.ConsumerListener.Run;
+import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.DeliveryBuffer;
 import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
 import io.sluice.gateway.spi.session.PlainBodies;
@@ -108,6 +109,7 @@ final class OutboundMessages {
     }
 
     void add(DeliverySource source, Run run) {
+        source.lastTag = run.firstTag() + run.count() - 1;
         waiting.add(source, run, pump);
     }
 
@@ -126,6 +128,9 @@ final class OutboundMessages {
             Delivery<DeliverySource> next = waiting.first();
             if (next.to().consumer == null) {
                 waiting.takeRun();
+            } else if (hasExpired(next)) {
+                waiting.takeRun();
+                next.to().consumer.settle(TagOutcome.RELEASE, /* delayMs= */ 0, next.tag(), next.lastTag());
             } else if (send(next) && !context.link().isEnding()) {
                 waiting.take();
             } else {
@@ -135,6 +140,24 @@ final class OutboundMessages {
             sentCopies = 0;
         }
         pumping = false;
+    }
+
+    /**
+     * Returns whether the delivery has timed out while the messages of other subscriptions filled the window. Another
+     * client may have got it since. Its consumer has nothing to settle, so it recovers here once the window has room.
+     */
+    private boolean hasExpired(Delivery<DeliverySource> next) {
+        DeliverySource source = next.to();
+        AdapterConsumer consumer = Objects.requireNonNull(source.consumer);
+        if (!source.isOwn() && !isWindowFull() && consumer.isTimedOut() && !unacked.has(source) && !exact.has(source)) {
+            source.expiredTag = source.lastTag;
+            consumer.setBlocked(false);
+        }
+        return next.tag() <= source.expiredTag;
+    }
+
+    private boolean isWindowFull() {
+        return unacked.count() + exact.inFlightCount() >= window;
     }
 
     private boolean hasRoomToExpand(Delivery<DeliverySource> next) {
@@ -267,7 +290,7 @@ final class OutboundMessages {
 
     /** Only packets that wait for the same kind of entry keep their order. */
     private boolean mustWait(int qos, Naming naming) {
-        return qos > 0 && unacked.count() + exact.inFlightCount() >= window
+        return qos > 0 && isWindowFull()
                 || unacked.isSaving() && !naming.isStored()
                 || (qos == 2 ? exact.isFull() : exact.isSaving());
     }

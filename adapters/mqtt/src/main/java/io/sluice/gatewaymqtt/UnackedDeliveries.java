@@ -101,6 +101,11 @@ final class UnackedDeliveries {
         return inFlight.size();
     }
 
+    /** Whether a message of this consumer is in flight. */
+    boolean has(DeliverySource source) {
+        return inFlight.values().stream().anyMatch(message -> source.equals(message.source));
+    }
+
     /** Whether a PUBLISH waits for its entry. Later messages must not overtake it. */
     boolean isSaving() {
         return savingCount > 0;

@@ -20,11 +20,14 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class MqttLinkTest {
@@ -176,6 +179,26 @@ final class MqttLinkTest {
         expectReply(MqttMessageType.PUBACK, 2, 0x87);
         assertThat(rig.jobs().ready()).isOne();
         assertThat(socket.receivedBytes()).isZero();
+    }
+
+    @Test
+    void aDeliveryThatTimedOutBehindAFullWindowIsNotWritten() {
+        rig.admin.makeQueue("amqp/timed", Map.of("ackTimeoutMs", 2_000L));
+        logIn();
+        subscribe(JOBS);
+        subscribe("$queue/amqp/timed");
+        rig.publish(AdapterRig.JOBS, MessageWriter.toBuffer(Message.of(1 + BODY)));
+        int first = delivered(1);
+        rig.publish("amqp/timed", MessageWriter.toBuffer(Message.of(2 + BODY)));
+        rig.passEverywhere(70_000);
+        assertThat(rig.stats("amqp/timed").ready()).isOne();
+        rig.purge("amqp/timed");
+
+        send(ack(first));
+        rig.passEverywhere(500);
+        assertThat(socket.in.readableBytes()).isZero();
+        rig.publish("amqp/timed", MessageWriter.toBuffer(Message.of(3 + BODY)));
+        delivered(3);
     }
 
     @Test
