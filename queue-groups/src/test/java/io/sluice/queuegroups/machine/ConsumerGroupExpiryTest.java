@@ -94,6 +94,20 @@ class ConsumerGroupExpiryTest {
     }
 
     @Test
+    void anOffsetOfAMemberHoldsTheOtherPartitionsOfItsTopic() {
+        var offset = new ConsumerGroupEntries.CommittedOffset("t", 0, 1, 5, -1, 0, 1, "");
+        String unassigned = new ConsumerGroupEntries.Head(0, 0, "").value();
+        visit("a", Map.of(ConsumerGroupEntries.HEAD, unassigned, offset.name(), offset.value()), 0);
+        assertThat(floorsAfter("").rows()).hasSize(1);
+
+        visit("a", head(0), 0);
+        assertThat(floorsAfter("").rows())
+                .hasSize(2_000)
+                .contains(new NeededFloors.Row(new NeededFloors.Partition(1, 0), new GroupFloor(6, "a")))
+                .contains(new NeededFloors.Row(new NeededFloors.Partition(1, 1), new GroupFloor(1, "a")));
+    }
+
+    @Test
     void membersKeepItUntilTheirCoordinatorGoes() {
         visit(head(1));
         assertEndsAfter(1_000);

@@ -21,7 +21,9 @@ import java.util.Set;
  * no state.
  *
  * <p>A consumer group needs a partition from its committed offset on, and from each offset that an open transaction has
- * staged. If it subscribes to a stream, it needs the whole of each partition in which it has not committed yet.
+ * staged. If it subscribes to a stream, it needs the whole of each partition in which it has not committed yet. Its
+ * subscriptions are stored only while a stream has {@code keepUnacked}. So an offset counts as a subscription too,
+ * unless the group has never had a member, and its clients therefore choose their partitions themselves.
  */
 final class FloorQueries {
     /** A page ends with the consumer group at which it has visited so many entries and partitions. */
@@ -61,14 +63,20 @@ final class FloorQueries {
         String name = GroupFloor.displayName(ConsumerGroupEntries.groupId(group.clientId, stored.entries()));
         work += 1 + group.entryCount();
         Set<Partition> committed = new LinkedHashSet<>();
+        Set<Long> subscribed = new LinkedHashSet<>(stored.subscriptions().values());
+        ConsumerGroupEntries.Head head = stored.head();
+        boolean hadMembers = head != null && !head.protocolType().isEmpty();
         for (CommittedOffset offset : stored.offsets()) {
             if (add(offset, name)) {
                 committed.add(new Partition(offset.topicId(), offset.partition()));
+                if (hadMembers) {
+                    subscribed.add(offset.topicId());
+                }
             }
         }
         stored.stagedOffsets().forEach(offset -> add(offset, name));
         GroupFloor start = new GroupFloor(1, name);
-        for (long topicId : stored.subscriptions().values()) {
+        for (long topicId : subscribed) {
             for (int number = partitionCounts.getOrDefault(topicId, 0) - 1; number >= 0; number--) {
                 Partition partition = new Partition(topicId, number);
                 if (!committed.contains(partition)) {
