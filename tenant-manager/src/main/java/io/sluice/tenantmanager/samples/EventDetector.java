@@ -3,7 +3,6 @@ package io.sluice.tenantmanager.samples;
 import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Events;
 import io.sluice.tenantmanager.admission.AdmissionControl;
-import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.spi.ClusterView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,9 +62,13 @@ final class EventDetector {
             }
         });
         tenant.refused().forEach((limit, perSecond) -> {
-            String text = limit == LimitName.MESSAGE_BYTES
-                    ? "Messages above the limit " + limit.label() + " are rejected."
-                    : "The quota " + limit.label() + " is used up: requests are rejected until usage drops.";
+            String text = switch (limit) {
+                case MESSAGE_BYTES -> "Messages above the limit " + limit.label() + " are rejected.";
+                case UNACKED_MESSAGES ->
+                    "The quota " + limit.label() + " is used up: consumers get fewer messages than they ask for."
+                            + " Raise the quota, or find those that do not ack with ./sluice connection list.";
+                default -> "The quota " + limit.label() + " is used up: requests are rejected until usage drops.";
+            };
             events.happened(
                     Kind.QUOTA_USED_UP, tenant.tenant(), limit.label(), text, Math.max(1, Math.round(perSecond)));
         });
