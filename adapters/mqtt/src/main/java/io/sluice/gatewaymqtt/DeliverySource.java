@@ -2,6 +2,7 @@ package io.sluice.gatewaymqtt;
 
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterConsumer;
+import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.tenantmanager.api.TopicRules;
 import io.vertx.core.Future;
@@ -82,7 +83,13 @@ final class DeliverySource {
 
     /** @param tag 0 for none */
     void ack(long tag) {
-        if (consumer != null && tag != 0) {
+        if (consumer == null || tag == 0) {
+            return;
+        }
+        if (!isOwn() && consumer.isTimedOut()) {
+            // It must recover before the next delivery is looked at, which would otherwise count as expired.
+            consumer.settle(TagOutcome.ACK, /* delayMs= */ 0, tag, tag);
+        } else {
             consumer.ackSoon(tag);
         }
     }

@@ -39,6 +39,7 @@ final class MqttLinkTest {
             rig.connect(new MqttProtocol(List.of(), rig.tenants, rig.admin, () -> AdapterRig.NOW_MS));
     private final PacketCodec codec = new PacketCodec(MqttVersion.MQTT_5);
     private int keepAliveS;
+    private int receiveMaximum = 1;
 
     @Test
     void theLastPublishOfAClientThatHasLeftOutlastsARateAndLeavesAnEvent() {
@@ -202,6 +203,24 @@ final class MqttLinkTest {
     }
 
     @Test
+    void aLateAckReleasesNoDeliveryThatWaitsBehindIt() {
+        rig.admin.makeQueue("amqp/timed", Map.of("ackTimeoutMs", 2_000L));
+        receiveMaximum = 2;
+        logIn();
+        subscribe(JOBS);
+        subscribe("$queue/amqp/timed");
+        rig.publish("amqp/timed", MessageWriter.toBuffer(Message.of(1 + BODY)));
+        int late = delivered(1);
+        rig.publish(AdapterRig.JOBS, MessageWriter.toBuffer(Message.of(2 + BODY)));
+        delivered(2);
+        rig.publish("amqp/timed", MessageWriter.toBuffer(Message.of(3 + BODY)));
+        rig.passEverywhere(4_000);
+
+        send(ack(late));
+        delivered(3);
+    }
+
+    @Test
     void refusesAPublishToAFullQueue() {
         logIn();
         fill(JOBS);
@@ -329,10 +348,9 @@ final class MqttLinkTest {
         return (String) properties.getProperty(MqttProperties.REASON_STRING).value();
     }
 
-    /** With a Receive Maximum of 1. */
     private void connect(String key) {
         MqttProperties properties = new MqttProperties();
-        properties.add(new MqttProperties.IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, 1));
+        properties.add(new MqttProperties.IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, receiveMaximum));
         send(MqttMessageBuilders.connect()
                 .protocolVersion(MqttVersion.MQTT_5)
                 .clientId("sensor")

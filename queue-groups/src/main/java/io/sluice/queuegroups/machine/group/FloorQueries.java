@@ -23,7 +23,7 @@ import java.util.Set;
  * <p>A consumer group needs a partition from its committed offset on, and from each offset that an open transaction has
  * staged. If it subscribes to a stream, it needs the whole of each partition in which it has not committed yet. Its
  * subscriptions are stored only while a stream has {@code keepUnacked}. So an offset counts as a subscription too,
- * unless the group has never had a member, and its clients therefore choose their partitions themselves.
+ * unless the group has no protocol type: Kafka's clients then choose their partitions themselves.
  */
 final class FloorQueries {
     /** A page ends with the consumer group at which it has visited so many entries and partitions. */
@@ -65,11 +65,11 @@ final class FloorQueries {
         Set<Partition> committed = new LinkedHashSet<>();
         Set<Long> subscribed = new LinkedHashSet<>(stored.subscriptions().values());
         ConsumerGroupEntries.Head head = stored.head();
-        boolean hadMembers = head != null && !head.protocolType().isEmpty();
+        boolean hasProtocol = head != null && !head.protocolType().isEmpty();
         for (CommittedOffset offset : stored.offsets()) {
             if (add(offset, name)) {
                 committed.add(new Partition(offset.topicId(), offset.partition()));
-                if (hadMembers) {
+                if (hasProtocol) {
                     subscribed.add(offset.topicId());
                 }
             }
