@@ -8,7 +8,6 @@ import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalNode;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testsupport.Eventually;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,25 +16,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Floods a cluster of child JVMs while one node is frozen (SIGSTOP).
  *
- * <p>It runs alone, because the flood fills two cores. Beside other tests, it takes up to ten times as long.
+ * <p>It runs alone, because the flood fills two cores. Beside other tests, it takes several times as long.
  */
 @Tag("alone")
 @Timeout(360)
 class FrozenNodeFloodIT {
     private static final int HEAP_MB = 256;
-    /** Less than the heap, which is the default, so that a smaller flood exceeds a node's memory. */
-    private static final int DIRECT_MB = 96;
-
-    private static final int FLOOD_BYTES = ((HEAP_MB + DIRECT_MB) * 3 / 2) << 20;
+    private static final int FLOOD_BYTES = ((HEAP_MB + ProcessFaultsIT.DIRECT_MB) * 3 / 2) << 20;
     private static final int BODY_BYTES = 16 << 10;
     /** Just below the 8 MiB that a publisher leaves unconfirmed before it blocks. */
     private static final int WINDOW_COUNT = 500;
 
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(
-            3,
-            spec -> spec.withFlags(List.of(TestCluster.LEADERS_STAY))
-                    .withJvmFlags(List.of("-XX:MaxDirectMemorySize=" + DIRECT_MB + "m")));
+    static final SluiceExtension sluice = ProcessFaultsIT.nodes();
 
     private static final TestCluster cluster = new TestCluster(sluice);
 

@@ -6,6 +6,7 @@ import io.sluice.local.JvmOptions;
 import io.sluice.local.LocalNode;
 import io.sluice.testkit.SluiceExtension;
 import java.nio.file.Files;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -14,10 +15,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Faults that need real processes. All cases share one cluster of child JVMs, which is healed before each. */
 class ProcessFaultsIT {
+    /** Less than the heap, which is the default, so that a smaller flood exceeds a node's memory. */
+    static final int DIRECT_MB = 96;
+
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(3, TestCluster.LEADERS_STAY);
+    static final SluiceExtension sluice = nodes();
 
     static final TestCluster CLUSTER = new TestCluster(sluice);
+
+    static SluiceExtension nodes() {
+        return SluiceExtension.nodes(
+                3,
+                spec -> spec.withFlags(List.of(TestCluster.LEADERS_STAY))
+                        .withJvmFlags(List.of("-XX:MaxDirectMemorySize=" + DIRECT_MB + "m")));
+    }
 
     @BeforeEach
     void heal() throws Exception {
@@ -39,7 +50,7 @@ class ProcessFaultsIT {
 
     /** Such a line would have another format than the log, and break a pipeline that reads the log as JSON. */
     @Test
-    void noLibraryWritesAWarningPastTheLog() throws Exception {
+    void noLibraryWritesAWarningOutsideTheLogFormat() throws Exception {
         for (LocalNode node : CLUSTER.local().nodes()) {
             assertThat(Files.readAllLines(node.logFile())).noneMatch(line -> line.startsWith("WARNING: "));
         }
