@@ -8,6 +8,7 @@ import com.rabbitmq.client.impl.AMQCommand;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Channel;
 import com.rabbitmq.client.impl.AMQImpl.Connection;
+import com.rabbitmq.client.impl.AMQImpl.Queue;
 import com.rabbitmq.client.impl.Frame;
 import com.rabbitmq.client.impl.LongStringHelper;
 import com.rabbitmq.client.impl.Method;
@@ -63,6 +64,14 @@ abstract class RabbitClientFixture {
 
     void consume(String tag, boolean noAck) throws IOException {
         call(new Basic.Consume(0, "jobs", tag, false, noAck, false, false, Map.of()), Basic.ConsumeOk.class);
+    }
+
+    void declare(String queue, Map<String, Object> arguments) throws IOException {
+        call(new Queue.Declare(0, queue, false, true, false, false, false, arguments), Queue.DeclareOk.class);
+    }
+
+    void consumeWith(String queue, Map<String, Object> arguments) throws IOException {
+        call(new Basic.Consume(0, queue, queue, false, false, false, false, arguments), Basic.ConsumeOk.class);
     }
 
     void publish(String queue, int count) throws IOException {
