@@ -5,8 +5,10 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +26,12 @@ public final class FreePorts {
 
     private static final int COUNT = 16_000;
 
+    /** Earlier blocks stay claimed, because a node that restarts leaves its ports unbound for a while. */
+    private static final int MAX_CLAIMS = 4;
+
     private static final FreePorts OF_THIS_PROCESS = new FreePorts();
 
-    private @Nullable Socket claim;
+    private final Queue<Socket> claims = new ArrayDeque<>();
 
     /** Counted from {@link #FIRST}. */
     private int next = BLOCK_SIZE * ThreadLocalRandom.current().nextInt(COUNT / BLOCK_SIZE);
@@ -50,7 +55,7 @@ public final class FreePorts {
             Socket socket = tryToBind(port);
             next = (next + (beginsBlock && socket == null ? BLOCK_SIZE : 1)) % COUNT;
             if (socket != null && beginsBlock) {
-                replaceClaim(socket);
+                addClaim(socket);
             } else if (socket != null) {
                 socket.close();
                 ports.add(port);
@@ -59,11 +64,11 @@ public final class FreePorts {
         return ports;
     }
 
-    private void replaceClaim(Socket socket) throws IOException {
-        if (claim != null) {
-            claim.close();
+    private void addClaim(Socket socket) throws IOException {
+        claims.add(socket);
+        if (claims.size() > MAX_CLAIMS) {
+            claims.remove().close();
         }
-        claim = socket;
     }
 
     private static @Nullable Socket tryToBind(int port) throws IOException {

@@ -28,6 +28,9 @@ public final class LocalCluster implements AutoCloseable {
     private static final List<String> PORT_FLAGS =
             List.of("--tcp-port", "--http-port", "--raft-port", "--bus-port", "--grid-port");
     private static final String NODES_FLAG = "--cluster-nodes";
+    /** Any process can take a free port in the seconds before its node binds it. */
+    private static final int MAX_START_ATTEMPTS = 3;
+
     private static final Duration STOP = Duration.ofSeconds(30);
 
     private final List<LocalNodeSpec> specs;
@@ -126,9 +129,18 @@ public final class LocalCluster implements AutoCloseable {
 
     /** As {@link #start(Spec, Duration)}, with another launcher for this start and all later ones. */
     public static LocalCluster start(Spec spec, Duration ready, NodeLauncher launcher) throws IOException {
-        LocalCluster cluster = new LocalCluster(specs(spec), ready, launcher);
-        cluster.nodes.addAll(NodeStart.all(cluster.specs, ready, launcher));
-        return cluster;
+        for (int attempt = 1; ; attempt++) {
+            LocalCluster cluster = new LocalCluster(specs(spec), ready, launcher);
+            try {
+                cluster.nodes.addAll(NodeStart.all(cluster.specs, ready, launcher));
+                return cluster;
+            } catch (IOException e) {
+                if (spec.firstPort() != 0 || attempt == MAX_START_ATTEMPTS || !NodeStart.foundPortTaken(e)) {
+                    throw e;
+                }
+                launcher.report("a port of a node is in use, so the nodes start again on other free ports");
+            }
+        }
     }
 
     private static List<LocalNodeSpec> specs(Spec spec) throws IOException {

@@ -33,6 +33,7 @@ final class NodeStart {
     /** CPU time counts as progress from this fraction of the patience on. */
     private static final int CPU_DIVISOR = 20;
 
+    private static final String PORT_TAKEN = "already in use";
     private static final Duration REPORT_EVERY = Duration.ofSeconds(5);
     private static final long POLL_MS = 100;
     private static final int TAIL_BYTES = 4_000;
@@ -88,6 +89,11 @@ final class NodeStart {
                 starts.forEach(start -> LocalNode.kill(start.process, start.reaper));
             }
         }
+    }
+
+    /** Returns whether a failure of {@link #all} means that a node could not bind a port. */
+    static boolean foundPortTaken(IOException failure) {
+        return String.valueOf(failure.getMessage()).lines().limit(1).anyMatch(line -> line.contains(PORT_TAKEN));
     }
 
     private static void await(List<NodeStart> starts, Duration patience, NodeLauncher launcher)

@@ -11,6 +11,8 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FreePortsTest {
     @Test
@@ -23,9 +25,11 @@ final class FreePortsTest {
         assertThat(ports).doesNotHaveDuplicates();
     }
 
-    @Test
-    void anotherProcessCannotClaimTheSameBlock() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, FreePorts.BLOCK_SIZE})
+    void anotherProcessCannotClaimTheSameBlock(int laterPortCount) throws IOException {
         int port = FreePorts.choose(1).get(0);
+        FreePorts.choose(laterPortCount);
 
         try (ServerSocket claim = new ServerSocket()) {
             assertThatThrownBy(() -> claim.bind(loopback(port - port % FreePorts.BLOCK_SIZE)))
