@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.GroupBlueprint;
 import io.sluice.queuegroups.api.LinkRead;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardStorage;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.UsageListener;
@@ -86,7 +87,11 @@ final class ShardTenantLookup implements TenantLookup, UsageListener {
                 shard,
                 tenants.stream()
                         .map(use -> new ShardUsage.Tenant(
-                                use.tenantId(), use.storageBytes(), use.unackedMessages(), use.counts()))
+                                use.tenantId(),
+                                use.storageBytes(),
+                                use.unackedMessages(),
+                                use.counts(),
+                                use.evictable()))
                         .toList()));
     }
 
@@ -208,6 +213,17 @@ final class ShardTenantLookup implements TenantLookup, UsageListener {
     @Override
     public Map<Integer, TenantCounts> reportedCounts(long tenantId) {
         return admission.reportedCounts(tenantId);
+    }
+
+    @Override
+    public Map<Integer, ShardStorage> reportedStorage(long tenantId) {
+        return admission.reportedStorage(tenantId);
+    }
+
+    @Override
+    public long storageQuotaBytes(long tenantId) {
+        TenantView tenant = directory.tenant(tenantId);
+        return tenant == null ? -1 : tenant.limits().storageBytes();
     }
 
     @Override

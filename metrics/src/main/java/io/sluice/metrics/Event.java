@@ -61,6 +61,8 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         PREPARED_PARKED,
         /** A subscription keeps messages beyond the retention of its stream; counts the checks that found it so. */
         RETENTION_HELD,
+        /** Streams removed acked messages early, since their tenant nears its storage quota; counts the messages. */
+        ACKED_EVICTED,
         /** The background work of a queue waits for heap; counts the checks that found it so. */
         WORK_PAUSED,
         /** A client has sent a setting that has no effect; occurs once for each setting. */

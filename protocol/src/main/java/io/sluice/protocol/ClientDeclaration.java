@@ -120,6 +120,9 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
         }
         if (labels.containsKey(PULSAR_MARK) && !fileLabels.contains(PULSAR_MARK)) {
             kept.options.addAll(OF_PULSAR);
+            if (!OptionRules.endsEviction(fileOptions)) {
+                kept.options.add(QueueOption.EVICT_ACKED.label());
+            }
             kept.labels.addAll(List.of(PULSAR_MARK, PULSAR_PARTITIONED));
         }
         if (labels.containsKey(ROCKETMQ_MARK) && !fileLabels.contains(ROCKETMQ_MARK)) {

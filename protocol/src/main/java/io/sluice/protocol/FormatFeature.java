@@ -387,6 +387,8 @@ public enum FormatFeature {
     ABSENT_SESSIONS_FIRST(7),
     /** The option {@code keepUnacked} also protects the consumer groups of Kafka and RocketMQ. */
     GROUP_FLOORS(7),
+    /** A stream with {@code evictAcked} removes acked messages when its tenant nears the storage quota. */
+    ACKED_EVICTION(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */
     CONSOLIDATED_LANES(7),
     /**

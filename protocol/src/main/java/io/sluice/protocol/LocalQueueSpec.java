@@ -33,6 +33,7 @@ public record LocalQueueSpec(boolean exclusive, boolean autoDelete, long idleMs,
             QueueOption.ORDER_BY,
             QueueOption.MAX_AGE_MS,
             QueueOption.KEEP_UNACKED,
+            QueueOption.EVICT_ACKED,
             QueueOption.BALANCE_KEYS,
             QueueOption.PAUSED,
             QueueOption.PARTITIONS);

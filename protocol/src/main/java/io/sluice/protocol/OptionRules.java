@@ -14,6 +14,7 @@ import static io.sluice.protocol.QueueOption.DEAD_LETTER_QUEUE;
 import static io.sluice.protocol.QueueOption.DEDUPE_HEADER;
 import static io.sluice.protocol.QueueOption.DEDUPE_SCOPE;
 import static io.sluice.protocol.QueueOption.DELAY_MS;
+import static io.sluice.protocol.QueueOption.EVICT_ACKED;
 import static io.sluice.protocol.QueueOption.FAIR_BY;
 import static io.sluice.protocol.QueueOption.FORM;
 import static io.sluice.protocol.QueueOption.KEEP_UNACKED;
@@ -121,6 +122,12 @@ public final class OptionRules {
                     COMPACT,
                     "stream {queue} cannot have both keepUnacked and compact, since compaction removes messages that"
                             + " subscriptions have not acked: set one of them to false"),
+            new PairRule(
+                    EVICT_ACKED,
+                    KEEP_UNACKED,
+                    set -> set.has(EVICT_ACKED) && (!set.has(KEEP_UNACKED) || set.has(COMPACT)),
+                    "evictAcked of queue {queue} needs a stream with keepUnacked and without compact:"
+                            + " change those options, or set evictAcked to false"),
             excludes(MODES, KEY_SYNTAX, "queue {queue} has keySyntax '{other}', so it has no modes: use consumerMode"),
             new PairRule(
                     DEAD_LETTER_EXCHANGE,
@@ -206,6 +213,19 @@ public final class OptionRules {
             }
         }
         return found;
+    }
+
+    /**
+     * Returns whether a request turns {@code evictAcked} off without naming it. That is so if it sets a retention limit,
+     * since somebody has then asked for that retention, or if it sets an option that does not fit.
+     *
+     * @param request options by label, as JSON has them
+     */
+    public static boolean endsEviction(Map<String, ?> request) {
+        return !request.containsKey(EVICT_ACKED.label())
+                && (Stream.of(MAX_AGE_MS, MAX_BYTES, MAX_MESSAGES).anyMatch(limit -> request.containsKey(limit.label()))
+                        || String.valueOf(request.get(KEEP_UNACKED.label())).equals("false")
+                        || String.valueOf(request.get(COMPACT.label())).equals("true"));
     }
 
     /** What a form refuses, each as {@code option} or {@code option=value}. */

@@ -228,6 +228,10 @@ public final class QueueOption<T> {
     public static final QueueOption<Boolean> BALANCE_KEYS =
             new QueueOption<>(V7, 56, "balanceKeys", Boolean.class, false, QueueOption::parseFlag);
 
+    /** Whether a stream with {@link #KEEP_UNACKED} removes acked messages early when its tenant needs the storage. */
+    public static final QueueOption<Boolean> EVICT_ACKED =
+            new QueueOption<>(V7, 59, "evictAcked", Boolean.class, false, QueueOption::parseFlag);
+
     /** Two quotation marks: the {@link #DEAD_LETTER_KEY} that removes the key. */
     public static final String EMPTY_KEY = "\"\"";
 
@@ -281,7 +285,8 @@ public final class QueueOption<T> {
             COMPACTION_LAG_MS,
             KEEP_UNACKED,
             MODES,
-            BALANCE_KEYS);
+            BALANCE_KEYS,
+            EVICT_ACKED);
 
     /**
      * The options that only imitate another broker or an older format. The console, the help and the manual show them

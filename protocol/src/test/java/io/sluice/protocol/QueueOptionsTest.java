@@ -54,7 +54,7 @@ class QueueOptionsTest {
                                 .split(" "));
         assertThat(QueueOption.ALL)
                 .as("a new option must be useful in its own right, see CONTRIBUTING.md; if it is, count it here")
-                .hasSize(49);
+                .hasSize(50);
     }
 
     @Test

@@ -49,6 +49,7 @@ import io.sluice.tenantmanager.rest.identity.SignInRoutes;
 import io.sluice.tenantmanager.rest.monitoring.ClusterSeries;
 import io.sluice.tenantmanager.rest.monitoring.OwnerSeries;
 import io.sluice.tenantmanager.rest.rabbit.ManagementRoutes;
+import io.sluice.tenantmanager.samples.RetainingTopics;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.change.ChangeRequests;
@@ -131,8 +132,13 @@ public final class TenantManager implements AutoCloseable {
         this.keyUse = new KeyUseList(parts.vertx(), lists, control.directory(), parts.cluster()::nowMs);
         this.access = new Access(settings.tokens(), control);
         this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
-        this.samples =
-                new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid, heap::warning);
+        this.samples = new Samples(
+                parts.vertx(),
+                parts.meters(),
+                parts.cluster(),
+                admission::waitedForGrid,
+                tenant -> RetainingTopics.advice(control.state(), tenant),
+                heap::warning);
         ZstdList zstd = new ZstdList(lists);
         zstd.serve(parts.vertx(), parts.cluster().self(), parts.shards());
         this.changes = new ChangeRequests(

@@ -4972,6 +4972,12 @@ components:
           description: >-
             Whether the retention of a stream spares the messages that a durable subscription has not acked, or that a
             consumer group has not committed. It excludes `compact`, and needs format version 6.
+        evictAcked:
+          type: boolean
+          description: >-
+            Whether a stream with `keepUnacked` removes acked messages early when its tenant nears the storage quota.
+            A request that sets `maxAgeMs`, `maxBytes` or `maxMessages` without this option turns it off. It needs
+            format version 7.
         compact:
           $ref: "#/components/schemas/Compact"
         tombstoneMs:
@@ -6399,6 +6405,12 @@ components:
           type: integer
           format: int64
           description: For a quota, the amount in use.
+        evictable:
+          type: integer
+          format: int64
+          description: >-
+            For `storageBytes`, the acked bytes of streams with `evictAcked`, if there are any. They are not part of
+            `used`.
         reserved:
           type: integer
           format: int64
@@ -7244,6 +7256,7 @@ components:
         - consumer-hung
         - prepared-parked
         - retention-held
+        - acked-evicted
         - work-paused
         - setting-ignored
         - dead-letters-refused

@@ -6,6 +6,7 @@ import io.sluice.gatewaypulsar.wire.Declined;
 import io.sluice.gatewaypulsar.wire.ServerError;
 import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.Partitions;
@@ -230,6 +231,10 @@ final class Topics {
                 // Pulsar's clients count the failures, and have their own dead-letter topics.
                 QueueOption.MAX_DELIVERIES.label(),
                 RabbitArguments.NO_DELIVERY_LIMIT);
+        if (FormatFeature.ACKED_EVICTION.isIn(loop.node.directory().version())) {
+            options = new HashMap<>(options);
+            options.put(QueueOption.EVICT_ACKED.label(), true);
+        }
         Map<String, @Nullable String> labels = new HashMap<>(purpose);
         labels.put(ClientDeclaration.PULSAR_MARK, "created");
         if (partitions == 1) {

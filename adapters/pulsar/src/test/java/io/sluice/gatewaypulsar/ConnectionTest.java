@@ -151,7 +151,12 @@ class ConnectionTest {
         assertThat(ClientDeclaration.kept("shop.eu/o", options, stream.labels(), Map.of(), Set.of())
                         .options())
                 .as("what a file with only the name leaves as it is")
-                .contains("form", "keepUnacked", "maxDeliveries", "maxBytes", "maxAgeMs", "maxMessages");
+                .contains("form", "keepUnacked", "maxDeliveries", "maxBytes", "maxAgeMs", "maxMessages", "evictAcked");
+        assertThat(options.get(QueueOption.EVICT_ACKED)).isTrue();
+        assertThat(ClientDeclaration.kept("shop.eu/o", options, stream.labels(), Map.of("maxAgeMs", 5), Set.of())
+                        .options())
+                .as("what a file with a retention leaves as it is")
+                .doesNotContain("evictAcked");
     }
 
     @Test

@@ -21,6 +21,7 @@ const OPTIONS = [
   ["refusal", "What a full queue rejects from an exchange", ["auto", "copy", "message", "dead-letter"]],
   ["maxAgeMs", "Retention, 0 for no limit", 0],
   ["keepUnacked", "Retain what durable subscriptions have not acked", false],
+  ["evictAcked", "Evict acked messages near the storage quota", false, "keepUnacked"],
   ["compact", "Last message per message key", false],
   ["tombstoneMs", "How long tombstones stay", 86400000, "compact"],
   ["compactionLagMs", "Age before compaction", 0, "compact"],

@@ -80,6 +80,7 @@ public enum CommandType {
     OUTAGE(40, 4),
     SUSPEND_GROUP(41, 4),
     DROP(47, 4),
+    EVICT_ACKED(116, 7),
     LIMIT_ABSENT_SESSIONS(99, 7),
     GRANT_UNACKED(71, 5),
     GATEWAY_SILENT(95, 7),

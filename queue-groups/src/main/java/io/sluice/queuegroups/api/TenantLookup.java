@@ -108,6 +108,16 @@ public interface TenantLookup {
         return Map.of();
     }
 
+    /** Returns what the tenant stores in each shard, as the leaders last reported it. */
+    default Map<Integer, ShardStorage> reportedStorage(long tenantId) {
+        return Map.of();
+    }
+
+    /** Returns the tenant's storage quota, or -1 if it has none or is unknown. */
+    default long storageQuotaBytes(long tenantId) {
+        return -1;
+    }
+
     /** Returns whether the tenant stores at least half of its storage quota. */
     default boolean isHalfFull(long tenantId) {
         return false;

@@ -11,5 +11,6 @@ public interface UsageListener {
     void usage(int shard, List<TenantUse> tenants);
 
     /** The usage of one tenant in one shard. */
-    record TenantUse(long tenantId, long storageBytes, long unackedMessages, TenantCounts counts) {}
+    record TenantUse(
+            long tenantId, long storageBytes, long unackedMessages, TenantCounts counts, EvictableBytes evictable) {}
 }

@@ -21,6 +21,7 @@ import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.EndSessionStateCommand;
+import io.sluice.queuegroups.api.command.EvictAckedCommand;
 import io.sluice.queuegroups.api.command.EvictProducersCommand;
 import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
@@ -143,7 +144,7 @@ public final class CommandCheck {
             case KEEP_DELETED -> SoftDeleteCommand.read(in);
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
-            case SEEK, TRUNCATE, SET_FLOORS, DROP, TRANSACT, MARK, MARKED -> readForStream(type, in);
+            case SEEK, TRUNCATE, SET_FLOORS, DROP, EVICT_ACKED, TRANSACT, MARK, MARKED -> readForStream(type, in);
             case CHANGE_SUBSCRIPTION, KEEP_SUBSCRIPTION, COPY_SUBSCRIPTION, SET_MODE -> readForSubscription(type, in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);
@@ -229,6 +230,7 @@ public final class CommandCheck {
             case TRUNCATE -> TruncateCommand.read(in);
             case SET_FLOORS -> SetFloorsCommand.read(in);
             case DROP -> DropCommand.read(in);
+            case EVICT_ACKED -> EvictAckedCommand.read(in);
             case TRANSACT -> TransactCommand.read(in);
             case MARK -> MarkCommand.read(in);
             case MARKED -> MarkedCommand.read(in);

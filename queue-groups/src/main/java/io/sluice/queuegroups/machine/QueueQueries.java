@@ -19,6 +19,7 @@ import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.queue.topic.AbsentBacklog;
+import io.sluice.queuegroups.machine.queue.topic.AckedRange;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import java.nio.ByteBuffer;
@@ -121,6 +122,11 @@ public final class QueueQueries {
     public Map<String, Long> takeDeadLetters(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
         return queue == null ? Collections.emptyMap() : queue.totals().takeDeadLetters();
+    }
+
+    /** Returns the evictable messages of a stream with {@code evictAcked}, or null for any other queue. */
+    public @Nullable AckedRange ackedRange(long groupId, long queueId) {
+        return queue(groupId, queueId) instanceof TopicQueue stream ? stream.ackedRange() : null;
     }
 
     /** Returns what waits for the absent sessions of an MQTT topic, or null for any other queue. */

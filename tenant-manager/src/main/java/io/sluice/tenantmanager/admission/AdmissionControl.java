@@ -6,6 +6,7 @@ import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Meters;
 import io.sluice.metrics.Meters.TenantMeters;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.ShardStorage;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.Directory;
@@ -101,6 +102,11 @@ public final class AdmissionControl implements Admission {
     public Map<Integer, TenantCounts> reportedCounts(long tenantId) {
         Gate gate = gates.get(tenantId);
         return gate == null ? Map.of() : gate.quotas().counts();
+    }
+
+    @Override
+    public Map<Integer, ShardStorage> reportedStorage(long tenantId) {
+        return reports.storageOf(tenantId);
     }
 
     /** @param listener receives each report of a shard that this node leads */

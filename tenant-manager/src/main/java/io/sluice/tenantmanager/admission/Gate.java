@@ -98,6 +98,7 @@ final class Gate implements TenantGate {
         return new Usage(
                 quotas.connections(),
                 quotas.storageBytes(),
+                quotas.evictableBytes(),
                 quotas.unackedByShards(),
                 quotas.unackedByGateways(),
                 left(b.publishMessages()),

@@ -92,6 +92,10 @@ final class Quotas {
         return reported.storageBytes();
     }
 
+    long evictableBytes() {
+        return reported.evictableBytes();
+    }
+
     /** Returns the unacked messages as the shards last reported them. */
     long unackedByShards() {
         return reported.unackedMessages();

@@ -8,7 +8,8 @@ import java.util.Map;
  * The part of a tenant's usage that this node cannot count itself, summed from the last reports of shards and other
  * nodes.
  *
- * @param storageBytes the bytes that the shards store
+ * @param storageBytes the bytes that the shards store, without the evictable ones
+ * @param evictableBytes the acked bytes of streams with {@code evictAcked}
  * @param unackedMessages the messages that the shards have checked out
  * @param connectionsElsewhere the connections to other nodes
  * @param reservedElsewhere the messages that other nodes have sent to consumers, and that are not settled
@@ -17,6 +18,7 @@ import java.util.Map;
  */
 record ReportedUsage(
         long storageBytes,
+        long evictableBytes,
         long unackedMessages,
         long connectionsElsewhere,
         long reservedElsewhere,
@@ -24,6 +26,7 @@ record ReportedUsage(
         Map<Integer, TenantCounts> counts) {
     static final ReportedUsage NONE = new ReportedUsage(
             /* storageBytes= */ 0,
+            /* evictableBytes= */ 0,
             /* unackedMessages= */ 0,
             /* connectionsElsewhere= */ 0,
             /* reservedElsewhere= */ 0,

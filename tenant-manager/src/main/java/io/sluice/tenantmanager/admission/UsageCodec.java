@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.admission;
 
+import io.sluice.queuegroups.api.EvictableBytes;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.UnackedCounts;
@@ -18,7 +19,9 @@ import java.util.List;
  * values: stored bytes and unacked messages for a shard, connections and unacked messages for a node. If any tenant of
  * a shard has {@link TenantCounts}, the counts of all tenants follow; releases that do not support format version 4
  * ignore them. Likewise, if any tenant of a node has {@link UnackedCounts}, three {@code u64} values follow for each
- * tenant: consumers, borrowed messages and waiting messages. Releases before format version 7 ignore those.
+ * tenant: consumers, borrowed messages and waiting messages. Releases before format version 7 ignore those. They also
+ * ignore the {@link EvictableBytes}, two {@code u64} values for each tenant, which follow a shard's counts if any tenant
+ * has some.
  */
 final class UsageCodec {
     static final byte VERSION = 1;
@@ -36,10 +39,19 @@ final class UsageCodec {
                 .forEach(tenant -> out.appendLong(tenant.tenantId())
                         .appendLong(tenant.storageBytes())
                         .appendLong(tenant.unackedMessages()));
-        if (usage.tenants().stream().anyMatch(tenant -> !tenant.counts().equals(TenantCounts.NONE))) {
+        boolean hasEvictable =
+                usage.tenants().stream().anyMatch(tenant -> tenant.evictable().bytes() > 0);
+        if (hasEvictable
+                || usage.tenants().stream().anyMatch(tenant -> !tenant.counts().equals(TenantCounts.NONE))) {
             ByteBuffer counts = ByteBuffer.allocate(usage.tenants().size() * TenantCounts.BYTES);
             usage.tenants().forEach(tenant -> tenant.counts().write(counts));
             out.appendBytes(counts.array());
+        }
+        if (hasEvictable) {
+            for (ShardUsage.Tenant tenant : usage.tenants()) {
+                out.appendLong(tenant.evictable().bytes())
+                        .appendLong(tenant.evictable().oldestMs());
+            }
         }
         return out;
     }
@@ -71,12 +83,16 @@ final class UsageCodec {
         int shard = in.getInt(2);
         int count = in.getInt(6);
         ByteBuffer rest = ByteBuffer.wrap(in.getBytes(10 + count * TENANT_BYTES, in.length()));
+        ByteBuffer last = rest.duplicate().position(Math.min(rest.limit(), count * TenantCounts.BYTES));
         List<ShardUsage.Tenant> tenants = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int at = 10 + i * TENANT_BYTES;
             TenantCounts counts =
                     rest.hasRemaining() ? TenantCounts.read(rest, i * TenantCounts.BYTES) : TenantCounts.NONE;
-            tenants.add(new ShardUsage.Tenant(in.getLong(at), in.getLong(at + 8), in.getLong(at + 16), counts));
+            EvictableBytes evictable =
+                    last.hasRemaining() ? new EvictableBytes(last.getLong(), last.getLong()) : EvictableBytes.NONE;
+            tenants.add(
+                    new ShardUsage.Tenant(in.getLong(at), in.getLong(at + 8), in.getLong(at + 16), counts, evictable));
         }
         return new ShardUsage(shard, tenants);
     }

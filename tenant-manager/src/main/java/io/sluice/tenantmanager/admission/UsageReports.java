@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.admission;
 
+import io.sluice.queuegroups.api.ShardStorage;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.UnackedCounts;
@@ -55,12 +56,14 @@ final class UsageReports {
 
     synchronized ReportedUsage of(long tenantId) {
         long storage = 0;
+        long evictable = 0;
         long unacked = 0;
         Map<Integer, TenantCounts> counts = new HashMap<>();
         for (Map.Entry<Integer, Map<Long, ShardUsage.Tenant>> shard : shards.entrySet()) {
             ShardUsage.Tenant tenant = shard.getValue().get(tenantId);
             if (tenant != null) {
                 storage += tenant.storageBytes();
+                evictable += tenant.evictable().bytes();
                 unacked += tenant.unackedMessages();
                 counts.put(shard.getKey(), tenant.counts());
             }
@@ -76,7 +79,19 @@ final class UsageReports {
                 elsewhere = elsewhere.plus(tenant.unackedCounts());
             }
         }
-        return new ReportedUsage(storage, unacked, connections, reserved, elsewhere, Map.copyOf(counts));
+        return new ReportedUsage(
+                storage - evictable, evictable, unacked, connections, reserved, elsewhere, Map.copyOf(counts));
+    }
+
+    synchronized Map<Integer, ShardStorage> storageOf(long tenantId) {
+        Map<Integer, ShardStorage> storage = new HashMap<>();
+        shards.forEach((shard, tenants) -> {
+            ShardUsage.Tenant tenant = tenants.get(tenantId);
+            if (tenant != null) {
+                storage.put(shard, new ShardStorage(tenant.storageBytes(), tenant.evictable()));
+            }
+        });
+        return storage;
     }
 
     private static Set<Long> both(Set<Long> some, Set<Long> others) {

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.api;
 
 import io.sluice.config.HeapAccount;
+import io.sluice.queuegroups.api.ShardStorage;
 import io.sluice.queuegroups.api.TenantCounts;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,11 @@ public interface Admission {
 
     /** Returns the tenant's counts from the last report of each shard's leader, by shard. */
     default Map<Integer, TenantCounts> reportedCounts(long tenantId) {
+        return Map.of();
+    }
+
+    /** Returns what the tenant stores according to the last report of each shard's leader, by shard. */
+    default Map<Integer, ShardStorage> reportedStorage(long tenantId) {
         return Map.of();
     }
 

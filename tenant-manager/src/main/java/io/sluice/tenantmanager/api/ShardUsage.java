@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.api;
 
+import io.sluice.queuegroups.api.EvictableBytes;
 import io.sluice.queuegroups.api.TenantCounts;
 import java.util.List;
 
@@ -12,7 +13,13 @@ public record ShardUsage(int shard, List<Tenant> tenants) {
         tenants = List.copyOf(tenants);
     }
 
-    public record Tenant(long tenantId, long storageBytes, long unackedMessages, TenantCounts counts) {
+    /** @param storageBytes includes the evictable bytes */
+    public record Tenant(
+            long tenantId, long storageBytes, long unackedMessages, TenantCounts counts, EvictableBytes evictable) {
+        public Tenant(long tenantId, long storageBytes, long unackedMessages, TenantCounts counts) {
+            this(tenantId, storageBytes, unackedMessages, counts, EvictableBytes.NONE);
+        }
+
         public Tenant(long tenantId, long storageBytes, long unackedMessages) {
             this(tenantId, storageBytes, unackedMessages, TenantCounts.NONE);
         }

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.samples;
 import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Events;
 import io.sluice.tenantmanager.admission.AdmissionControl;
+import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.spi.ClusterView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ final class EventDetector {
 
     private final Events events;
     private final BiPredicate<String, String> waitedForGrid;
+    private final UnaryOperator<String> storageAdvice;
     private final Set<String> lost = new HashSet<>();
     private final Map<String, String> leaders = new HashMap<>();
     private int checkCount;
@@ -33,8 +36,10 @@ final class EventDetector {
     /**
      * @param waitedForGrid tests, given the names of a tenant and a limit, whether the throttling was caused by slow
      *     responses of Hazelcast, through which the nodes share their token buckets
+     * @param storageAdvice gives, for a tenant's name, the text that ends the event of its full storage quota
      */
-    EventDetector(Events events, BiPredicate<String, String> waitedForGrid) {
+    EventDetector(Events events, BiPredicate<String, String> waitedForGrid, UnaryOperator<String> storageAdvice) {
+        this.storageAdvice = storageAdvice;
         this.waitedForGrid = waitedForGrid;
         this.events = events;
     }
@@ -69,6 +74,7 @@ final class EventDetector {
                             + " Raise the quota, or find those that do not ack with ./sluice connection list.";
                 default -> "The quota " + limit.label() + " is used up: requests are rejected until usage drops.";
             };
+            text += limit == LimitName.STORAGE_BYTES ? storageAdvice.apply(tenant.tenant()) : "";
             events.happened(
                     Kind.QUOTA_USED_UP, tenant.tenant(), limit.label(), text, Math.max(1, Math.round(perSecond)));
         });

@@ -35,24 +35,24 @@ public final class FullQuotas {
             };
         }
 
-        Finding finding() {
+        Finding finding(ControlState state) {
             String level = used > max ? "exceeded" : used == max ? "full" : "nearly full";
             return new Finding(
                     Finding.Kind.QUOTA_FULL,
                     "The quota " + limit.label() + " of " + tenant + " is " + level,
-                    String.format(Locale.ROOT, "The tenant uses %,d of %,d. %s", used, max, advice()),
+                    String.format(Locale.ROOT, "The tenant uses %,d of %,d. %s", used, max, advice(state)),
                     tenant,
                     "",
                     limit.label());
         }
 
-        private String advice() {
+        private String advice(ControlState state) {
             return switch (limit) {
                 case STORAGE_BYTES ->
                     "Publishes that do not fit are rejected. If `sluice events " + tenant + "` names a subscription"
                             + " that holds back a stream's retention, consume, seek or delete that subscription."
                             + " Otherwise consume or purge messages, lower the retention of streams, or raise the"
-                            + " limit.";
+                            + " limit." + RetainingTopics.advice(state, tenant);
                 case CONNECTIONS -> "Further connections are rejected. Close some, or raise the limit.";
                 case UNACKED_MESSAGES -> "Deliveries wait for acks. Ack messages, or raise the limit.";
                 default -> "No more can be created. Delete some, or raise the limit.";
@@ -66,7 +66,7 @@ public final class FullQuotas {
                 .flatMap(sample -> uses(state, sample))
                 .filter(Use::isFull)
                 .max(Comparator.comparingDouble(use -> (double) use.used() / use.max()))
-                .map(Use::finding);
+                .map(use -> use.finding(state));
     }
 
     private static Stream<Use> uses(ControlState state, TenantSample sample) {

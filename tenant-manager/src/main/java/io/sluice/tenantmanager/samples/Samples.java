@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Provides the current and recent traffic of all tenants in the cluster, for the console, the admin API and the checks
@@ -60,12 +61,13 @@ public final class Samples implements AutoCloseable {
             ReadableMeters meters,
             ClusterView cluster,
             BiPredicate<String, String> waitedForGrid,
+            UnaryOperator<String> storageAdvice,
             Supplier<Optional<HeapWarning>> ownHeapWarning) {
         this.ownHeapWarning = ownHeapWarning;
         this.vertx = vertx;
         this.cluster = cluster;
         this.sampler = new NodeSampler(meters, System::nanoTime);
-        this.detector = new EventDetector(meters.events(), waitedForGrid);
+        this.detector = new EventDetector(meters.events(), waitedForGrid, storageAdvice);
         this.recent = new History(RECENT_STEP_SECONDS, RECENT_STEPS, HISTORY_TENANTS);
         this.day = new History(DAY_STEP_SECONDS, DAY_STEPS, HISTORY_TENANTS);
         this.consumer = vertx.eventBus().consumer(ADDRESS + cluster.self(), this::received);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.bucket4j.TimeMeter;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.EvictableBytes;
+import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.ShardUsage;
@@ -342,6 +344,17 @@ class GateTest {
         gate.unackedCounts().addWaiting(90);
         admission.reportUsage(new ShardUsage(0, List.of(new ShardUsage.Tenant(1, 0, 100))));
         assertThat(List.of(gate.unackedRoom(), gate.pullRoom())).containsOnly(90L);
+    }
+
+    @Test
+    void evictableBytesRefuseNoPublishHoweverFarTheyExceedTheQuota() {
+        TenantGate gate = gate(new Limits(null, null, null, null, null, -1, -1, -1, 1_000, -1, -1, false));
+        var acked = new ShardUsage.Tenant(1, 5_050, 0, TenantCounts.NONE, new EvictableBytes(5_000, 1));
+        admission.reportUsage(new ShardUsage(0, List.of(acked)));
+        admission.reportUsage(new ShardUsage(1, List.of(new ShardUsage.Tenant(1, 900, 0))));
+
+        assertThat(gate.checkPublish(1, 50, 50)).isSameAs(Verdict.ADMITTED);
+        assertThat(gate.checkPublish(1, 51, 51)).isInstanceOf(Verdict.Refused.class);
     }
 
     @Test

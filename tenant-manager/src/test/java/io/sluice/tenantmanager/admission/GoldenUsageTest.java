@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.queuegroups.api.EvictableBytes;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.UnackedCounts;
@@ -36,5 +37,21 @@ class GoldenUsageTest {
 
         assertThat(UsageCodec.write(counted)).isEqualTo(golden);
         assertThat(UsageCodec.shard(golden)).isEqualTo(counted);
+    }
+
+    @Test
+    void evictableBytesFollowTheCounts() {
+        var other = new ShardUsage.Tenant(8, 9, 0);
+        var evicting = new ShardUsage.Tenant(1, 20, 3, TenantCounts.NONE, new EvictableBytes(4, 5));
+        ShardUsage usage = new ShardUsage(7, List.of(other, evicting));
+        Buffer golden = UsageCodec.write(new ShardUsage(7, List.of(other, new ShardUsage.Tenant(1, 20, 3))))
+                .appendBytes(new byte[2 * TenantCounts.BYTES])
+                .appendLong(0)
+                .appendLong(Long.MAX_VALUE)
+                .appendLong(4)
+                .appendLong(5);
+
+        assertThat(UsageCodec.write(usage)).isEqualTo(golden);
+        assertThat(UsageCodec.shard(golden)).isEqualTo(usage);
     }
 }

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class EventDetectorTest {
     private final Events events = new Events(() -> 0);
-    private final EventDetector watch = new EventDetector(events, (tenant, limit) -> tenant.equals("apart"));
+    private final EventDetector watch =
+            new EventDetector(events, (tenant, limit) -> tenant.equals("apart"), tenant -> " Ask " + tenant + ".");
 
     private record Cluster(boolean alive, String leader) implements ClusterView {
         @Override
@@ -49,6 +50,9 @@ class EventDetectorTest {
                 .containsExactlyInAnyOrder(
                         tuple(Kind.RATE_REACHED, "fast", "publish.messagesPerSecond", 3L),
                         tuple(Kind.QUOTA_USED_UP, "full", "storageBytes", 36L));
+        assertThat(all())
+                .filteredOn(event -> event.text().endsWith("drops. Ask full."))
+                .hasSize(1);
     }
 
     @Test

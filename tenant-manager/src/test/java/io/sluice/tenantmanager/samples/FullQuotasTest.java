@@ -70,6 +70,22 @@ class FullQuotasTest {
     }
 
     @Test
+    void namesThePulsarTopicsWhoseAckedMessagesCount() {
+        Map<SampledMetric, Double> full = Map.of(SampledMetric.STORAGE_BYTES, 100.0);
+        definePulsarTopic(Map.of("form", "stream", "keepUnacked", true));
+        assertThat(find(full).orElseThrow().detail()).contains("such as a/orders (1 in all)", "set evictAcked=true");
+
+        definePulsarTopic(Map.of("evictAcked", true));
+        assertThat(find(full).orElseThrow().detail()).doesNotContain("evictAcked");
+    }
+
+    private void definePulsarTopic(Map<String, Object> options) {
+        var topic = new ControlCommand.QueueSpec("orders", options, Map.of("pulsar.topic", "created"));
+        apply(Commands.tenant("acme", Commands.group("a", topic)));
+        limit(LimitName.STORAGE_BYTES, 100);
+    }
+
+    @Test
     void namesTheQuotaThatIsExceededMost() {
         limit(LimitName.CONNECTIONS, 10);
         limit(LimitName.STORAGE_BYTES, 100);

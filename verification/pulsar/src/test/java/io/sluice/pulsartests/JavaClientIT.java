@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -134,6 +136,46 @@ class JavaClientIT {
         for (int number = 0; number < receipts.size(); number++) {
             assertThat(consumer.receive(30, SECONDS).getValue()).isEqualTo("" + number);
         }
+    }
+
+    @Test
+    void ackedMessagesGiveTheirStorageToLaterPublishesUnlessTheirRetentionWasSet() throws Exception {
+        String path = "/v1/tenants/" + tenant;
+        cluster.node(0).admin("PUT", path, "{\"limits\":{\"storageBytes\":10000000}}");
+        sendAndAck("requested", 2);
+        cluster.node(0).admin("PUT", path + "/groups/pulsar/queues/requested", "{\"maxAgeMs\":604800000}");
+        client.newProducer().topic("unread").create().send(new byte[500_000]);
+        sendAndAck("idle", 10);
+        sendAndAck("busy", 40);
+
+        Eventually.holds("the eviction", () -> stored("idle") == 0 && stored("busy") <= 14);
+        assertThat(List.of(stored("requested"), stored("unread"))).containsExactly(2L, 1L);
+        assertThat(cluster.node(0).admin("GET", path + "/events?kind=acked-evicted", ""))
+                .contains("evictAcked");
+        sendAndAck("busy", 1);
+        assertThat(cluster.node(0).admin("GET", path + "/usage", "")).contains("evictable");
+    }
+
+    /** Sends messages of half a megabyte as fast as they are acked. */
+    private void sendAndAck(String topic, int count) throws PulsarClientException {
+        try (Consumer<byte[]> consumer = client.newConsumer()
+                        .topic(topic)
+                        .subscriptionName("billing")
+                        .isAckReceiptEnabled(true)
+                        .acknowledgmentGroupTime(0, SECONDS)
+                        .subscribe();
+                Producer<byte[]> producer =
+                        client.newProducer().topic(topic).enableBatching(false).create()) {
+            for (int i = 0; i < count; i++) {
+                producer.send(new byte[500_000]);
+                consumer.acknowledgeCumulative(next(consumer));
+            }
+        }
+    }
+
+    private long stored(String topic) throws IOException {
+        String path = "/v1/tenants/" + tenant + "/groups/pulsar/queues/" + topic;
+        return new JsonObject(cluster.node(0).admin("GET", path, "")).getLong("depth");
     }
 
     @Test

@@ -94,7 +94,7 @@ final class CommandHandlers {
             case SET_MODE -> queueCommands.setMode(command);
             case COPY_SUBSCRIPTION -> queueCommands.copySubscription(command);
             case SEEK -> queueCommands.seek(command);
-            case TRUNCATE, DROP, SET_FLOORS -> applyToStream(command);
+            case TRUNCATE, DROP, EVICT_ACKED, SET_FLOORS -> applyToStream(command);
             case SCREEN -> subscribers.applySelectorScan(command);
             case FAN_OUT -> queues.scheduler().touchUnfinished();
             case PICK_MESSAGES -> queueCommands.pick(command);
@@ -117,6 +117,7 @@ final class CommandHandlers {
         switch (command.type()) {
             case TRUNCATE -> queueCommands.truncate(command);
             case DROP -> queueCommands.drop(command);
+            case EVICT_ACKED -> queueCommands.evictAcked(command);
             default -> queueCommands.setFloors(SetFloorsCommand.read(command.payload()));
         }
     }

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.command.CopySubscriptionCommand;
 import io.sluice.queuegroups.api.command.CountReadsCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DropCommand;
+import io.sluice.queuegroups.api.command.EvictAckedCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.IndexPageCommand;
@@ -115,6 +116,15 @@ final class QueueCommands {
         DropCommand drop = DropCommand.read(command.payload());
         if (queues.find(drop.queueId()) instanceof TopicQueue stream && stream.compaction() != null) {
             stream.changeStream(list -> list.extras.applyDrop(drop));
+            queues.scheduler().touch(stream);
+        }
+    }
+
+    void evictAcked(CommandReader command) {
+        EvictAckedCommand evict = EvictAckedCommand.read(command.payload());
+        if (queues.find(evict.queueId()) instanceof TopicQueue stream
+                && stream.definition().evictsAcked()) {
+            stream.changeStream(list -> list.extras.evictAcked(evict.offset()));
             queues.scheduler().touch(stream);
         }
     }

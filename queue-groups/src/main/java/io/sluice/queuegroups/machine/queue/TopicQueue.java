@@ -19,6 +19,7 @@ import io.sluice.queuegroups.machine.queue.messages.QueueHandover;
 import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
 import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
+import io.sluice.queuegroups.machine.queue.topic.AckedRange;
 import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.queue.topic.PositionCounter;
 import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
@@ -173,6 +174,11 @@ public final class TopicQueue implements Queue {
         return definition().compacts()
                 ? subscriptions.openUnfilteredList().extras.compaction()
                 : null;
+    }
+
+    /** Returns null unless this is a stream with {@code evictAcked}. Changes nothing. */
+    public @Nullable AckedRange ackedRange() {
+        return definition().evictsAcked() ? lists.ackedRange() : null;
     }
 
     /**

@@ -238,6 +238,28 @@ final class ListRuns {
                         .sum();
     }
 
+    /** As {@link #bytesFrom}, but decodes the chunk that spans the position, unless that would read the log. */
+    long decodedBytesFrom(long position) {
+        Chunk chunk = chunkAt(position);
+        if (chunk == null) {
+            return bytesFrom(position, tail);
+        }
+        return chunk.isPaged() || chunk.startPosition() >= position
+                ? bytesFrom(position)
+                : bytesFrom(position, chunk.runList()) + bytesFrom(chunk.endPosition());
+    }
+
+    private static long bytesFrom(long position, Collection<Run> runs) {
+        long sum = 0;
+        for (Run run : runs) {
+            int skipped = Math.clamp(position - run.position(), 0, run.count());
+            sum += skipped == run.count()
+                    ? 0
+                    : run.part(skipped, run.count() - skipped).bytes();
+        }
+        return sum;
+    }
+
     /** Replaces the runs of a logged index page with a paged chunk; see {@link Pageable#applyPage}. */
     void applyPage(PageReplacement pageReplacement) {
         List<Run> oldest = tail.takeUpTo(pageReplacement.end());

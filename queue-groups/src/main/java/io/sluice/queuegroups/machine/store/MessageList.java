@@ -372,6 +372,11 @@ public final class MessageList implements Pageable {
         return stored.bytesFrom(position);
     }
 
+    /** Returns the bytes of the messages from the position on. It is an estimate if a paged chunk spans it. */
+    public long decodedBytesFrom(long position) {
+        return position <= headPosition ? bytes : stored.decodedBytesFrom(position);
+    }
+
     /** Counts the messages that at least one cursor has not read. */
     public long unreadCount() {
         return countFrom(slowestPosition());

@@ -65,6 +65,8 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     private final ProducerEvictions evictable;
     private final Reconciliation<List<ShardCommand>> evictions;
     private final Reconciliation<List<ShardCommand>> absentSessions;
+    private final AckedEvictions acked;
+    private final Reconciliation<AckedEvictions.Round> ackedEvictions;
     private final EventOutbox outbox;
     private final ShardMeters meters;
     private final WorkerExecutor worker;
@@ -133,6 +135,9 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
                 this::continueEvicting);
         this.absentSessions = new Reconciliation<>(
                 "limits of absent sessions", this, parts.steadyMs(), this::dueSessionLimits, this::repeatIfAny);
+        this.acked = new AckedEvictions(stats);
+        this.ackedEvictions = new Reconciliation<>(
+                "evictions of acked messages", this, parts.steadyMs(), this::dueAcked, this::continueIfUnfinished);
         this.fanOuts = new FanOuts(machine, this::propose);
     }
 
@@ -229,6 +234,9 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
             absentSessions.markDue();
             absentSessions.poll();
         }
+        if (leads() && acked.isNeeded()) {
+            ackedEvictions.request();
+        }
         if (leads()) {
             walks.walkIfDue();
         }
@@ -300,6 +308,18 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
             absentSessions.request();
         }
         return due;
+    }
+
+    /** Counts the state first, or the bytes that the last round has freed would still count as excess. */
+    private Future<AckedEvictions.Round> dueAcked() {
+        return recovery.look().compose(counted -> ask(state -> acked.due(state, clockMs.getAsLong())));
+    }
+
+    private List<ShardCommand> continueIfUnfinished(AckedEvictions.Round round) {
+        if (round.unfinished()) {
+            ackedEvictions.request();
+        }
+        return round.commands();
     }
 
     /** One count at a time, and a pause after it: it holds the machine. */

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard.stats;
 
 import io.sluice.config.HeapAccount;
 import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.ShardStorage;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.UsageListener;
@@ -26,7 +27,7 @@ public final class NodeStats {
     private final HeapAccount heap;
     private final TenantCensus census;
     private final Map<Long, TenantShardStats> byTenant = new ConcurrentHashMap<>();
-    private final Map<Integer, Map<Long, TenantTotals>> byShard = new ConcurrentHashMap<>();
+    private final Map<Integer, LedShard> byShard = new ConcurrentHashMap<>();
     private final QueueHistories histories =
             new QueueHistories(Runtime.getRuntime().maxMemory() / HEAP_PER_HISTORY_BYTE);
     private final QueueTraffic traffic;
@@ -40,6 +41,8 @@ public final class NodeStats {
     private final Set<Long> shown = ConcurrentHashMap.newKeySet();
 
     private volatile boolean otherShards;
+
+    private record LedShard(Map<Long, TenantTotals> totals, EvictableStreams streams) {}
 
     public NodeStats(Meters meters, TenantLookup tenants, HeapAccount heap) {
         this.heap = heap;
@@ -72,6 +75,10 @@ public final class NodeStats {
     /** Gives the tenant's current name, which is empty while it is deleted. */
     Supplier<String> currentName(long tenantId) {
         return () -> tenants.name(tenantId);
+    }
+
+    TenantLookup tenants() {
+        return tenants;
     }
 
     /** Of all shards that this node holds, leading or not. */
@@ -131,8 +138,8 @@ public final class NodeStats {
      *
      * @param totals the totals of the shard's tenants, which the caller keeps up to date
      */
-    void leading(int shard, Map<Long, TenantTotals> totals) {
-        byShard.put(shard, totals);
+    void leading(int shard, Map<Long, TenantTotals> totals, EvictableStreams streams) {
+        byShard.put(shard, new LedShard(totals, streams));
         otherShards = true;
     }
 
@@ -156,7 +163,7 @@ public final class NodeStats {
         if (otherShards) {
             otherShards = false;
             changed.addAll(shown);
-            byShard.values().forEach(totals -> changed.addAll(totals.keySet()));
+            byShard.values().forEach(led -> changed.addAll(led.totals.keySet()));
         }
         List<Long> unnamed = new ArrayList<>();
         for (Iterator<Long> each = changed.iterator(); each.hasNext(); ) {
@@ -169,14 +176,14 @@ public final class NodeStats {
         }
         changed.addAll(unnamed);
         byTenant.keySet().removeIf(tenantId -> !shown.contains(tenantId) && !isNamed(tenantId));
-        byShard.forEach((shard, totals) -> listener.usage(shard, uses(shard, totals)));
+        byShard.forEach((shard, led) -> listener.usage(shard, uses(shard, led)));
     }
 
     /** @return false if the tenant holds something, and its name is not known yet */
     private boolean show(Long tenantId) {
         TenantTotals sum = TenantTotals.NONE;
-        for (Map<Long, TenantTotals> totals : byShard.values()) {
-            sum = sum.plus(totals.getOrDefault(tenantId, TenantTotals.NONE));
+        for (LedShard led : byShard.values()) {
+            sum = sum.plus(led.totals.getOrDefault(tenantId, TenantTotals.NONE));
         }
         if (!shown.contains(tenantId) && !isNamed(tenantId)) {
             return !sum.isWorthShowing();
@@ -191,12 +198,14 @@ public final class NodeStats {
         return true;
     }
 
-    private List<UsageListener.TenantUse> uses(int shard, Map<Long, TenantTotals> totals) {
+    private List<UsageListener.TenantUse> uses(int shard, LedShard led) {
         List<UsageListener.TenantUse> uses = new ArrayList<>();
-        totals.forEach((tenantId, holds) -> {
+        led.totals.forEach((tenantId, holds) -> {
             TenantCounts counts = census.in(shard, tenantId);
             if (holds.storageBytes() > 0 || holds.unacked() > 0 || !counts.equals(TenantCounts.NONE)) {
-                uses.add(new UsageListener.TenantUse(tenantId, holds.storageBytes(), holds.unacked(), counts));
+                ShardStorage storage = led.streams.storageOf(tenantId);
+                uses.add(new UsageListener.TenantUse(
+                        tenantId, storage.storedBytes(), holds.unacked(), counts, storage.evictable()));
             }
         });
         return uses;

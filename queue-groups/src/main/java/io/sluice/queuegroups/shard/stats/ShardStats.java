@@ -9,6 +9,7 @@ import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardStorage;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.ChangeVisitor;
 import io.sluice.queuegroups.machine.ShardMachine;
@@ -62,6 +63,7 @@ public final class ShardStats implements ChangeVisitor {
     private final Map<Long, Set<QueueId>> withAborted = new ConcurrentHashMap<>();
     private final Map<Long, Set<QueueId>> growing = new ConcurrentHashMap<>();
     private final Map<Long, Set<QueueId>> withAbsentBacklog = new ConcurrentHashMap<>();
+    private final EvictableStreams evictable = new EvictableStreams(tenants);
 
     /** By queue. */
     private final Long2ObjectOpenHashMap<QueueLevels> levels = new Long2ObjectOpenHashMap<>();
@@ -127,9 +129,32 @@ public final class ShardStats implements ChangeVisitor {
         return withAbsentBacklog;
     }
 
+    /** The streams that have acked messages to evict. Any thread. */
+    public EvictableStreams evictable() {
+        return evictable;
+    }
+
+    /** What the tenant stores in the other shards, as their leaders last reported it. Any thread. */
+    public List<ShardStorage> storageElsewhere(long tenantId) {
+        return node.tenants().reportedStorage(tenantId).entrySet().stream()
+                .filter(report -> report.getKey() != shard)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** The tenant's storage quota, or -1. Any thread. */
+    public long storageQuotaBytes(long tenantId) {
+        return node.tenants().storageQuotaBytes(tenantId);
+    }
+
+    /** Leaves the event that so many acked messages are evicted. */
+    public void reportEvicted(long tenantId, long count) {
+        node.stuck().reportEvicted(tenantId, count);
+    }
+
     public void leading() {
         leads = true;
-        node.leading(shard, tenants);
+        node.leading(shard, tenants, evictable);
         node.lags().leading(shard, topics);
     }
 
@@ -199,6 +224,7 @@ public final class ShardStats implements ChangeVisitor {
         withAborted.clear();
         growing.clear();
         withAbsentBacklog.clear();
+        evictable.clear();
         quarantined.clear();
         List.copyOf(kept.keySet()).forEach(tenantId -> keep(tenantId, SoftDeletedUsage.NONE));
         keptQueues.clear();
@@ -232,9 +258,7 @@ public final class ShardStats implements ChangeVisitor {
         StateHeap heapBefore = replace(queueHeaps, queueId, heap);
         QueueStats waiting = stats == null ? null : machine().queues().backlogStats(groupId, queueId, stats);
         history.changed(tenantId, queueId, before, waiting);
-        QueueLevels level = waiting == null
-                ? QueueLevels.NONE
-                : new QueueLevels(waiting.ready(), machine().queues().hasExpiryHold(groupId, queueId) ? 1 : 0);
+        QueueLevels level = levelsOf(tenantId, new QueueId(groupId, queueId), waiting);
         QueueLevels levelBefore = Objects.requireNonNullElse(
                 level.equals(QueueLevels.NONE) ? levels.remove(queueId) : levels.put(queueId, level), QueueLevels.NONE);
         TenantTotals more = TenantTotals.of(stats, level, heap).minus(TenantTotals.of(before, levelBefore, heapBefore));
@@ -274,6 +298,16 @@ public final class ShardStats implements ChangeVisitor {
         noteStream(tenantId, new QueueId(groupId, queueId));
         noteGrowth(tenantId, new QueueId(groupId, queueId));
         noteAbsentSessions(tenantId, new QueueId(groupId, queueId));
+    }
+
+    private QueueLevels levelsOf(long tenantId, QueueId id, @Nullable QueueStats waiting) {
+        long evictableBytes = evictable.update(machine(), tenantId, id);
+        return waiting == null
+                ? QueueLevels.NONE
+                : new QueueLevels(
+                        waiting.ready(),
+                        machine().queues().hasExpiryHold(id.groupId(), id.queueId()) ? 1 : 0,
+                        evictableBytes);
     }
 
     private void noteSubscribers(long tenantId, long groupId, long queueId) {

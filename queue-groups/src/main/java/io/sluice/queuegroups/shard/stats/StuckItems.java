@@ -127,6 +127,13 @@ public final class StuckItems {
         events.happened(Event.Kind.WORK_PAUSED, tenants.name(tenantId), queue, text, /* count= */ 1);
     }
 
+    /** All streams of a tenant share one event, since it may have more streams than room for events. */
+    void reportEvicted(long tenantId, long count) {
+        String text = "The storage quota is nearly full, so streams with evictAcked remove their oldest acked"
+                + " messages. To keep those, set the stream's maxAgeMs or maxBytes, or raise the quota.";
+        events.happened(Event.Kind.ACKED_EVICTED, tenants.name(tenantId), "storageBytes", text, count);
+    }
+
     /** The shards that lead here and have been walked; at least 1. */
     int shardCount() {
         return Math.max(1, byShard.size());

@@ -391,6 +391,11 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(new LimitAbsentSessionsCommand(1, 2));
     }
 
+    @Test
+    void theEvictionOfAckedMessagesReadsWhatItWrites() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(new EvictAckedCommand(1, 2));
+    }
+
     static Stream<Payload> ofDeferredMessages() {
         List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, MessageFormat.HAS_DEFERRAL));
         return Stream.of(
@@ -478,7 +483,7 @@ class CommandLayoutsTest {
                         ofAddedPartitions(),
                         Stream.<Payload>of(new LimitAbsentSessionsCommand(1, 2)),
                         ofLinks(),
-                        Stream.of(settingFloors()),
+                        Stream.of(settingFloors(), new EvictAckedCommand(1, 2)),
                         ofModes(),
                         Stream.of(evicting()),
                         ofDeferredMessages(),

@@ -50,6 +50,7 @@ final class CommandHeapTest {
                     END_PRESENCE,
                     LIMIT_ABSENT_SESSIONS,
                     TRUNCATE,
+                    EVICT_ACKED,
                     UNSUBSCRIBE,
                     FORWARDED,
                     FORGET_USAGE,

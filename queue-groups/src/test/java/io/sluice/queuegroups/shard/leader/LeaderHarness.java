@@ -17,6 +17,7 @@ import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.api.ShardStorage;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -50,6 +51,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -85,10 +87,14 @@ final class LeaderHarness implements AutoCloseable {
     /** The time that each command seems to take. */
     volatile long applyNs;
 
+    volatile long storageQuotaBytes = -1;
+    volatile Map<Integer, ShardStorage> reportedStorage = Map.of();
+
     private final AtomicLong applyClockNs = new AtomicLong();
     final RecordingMeters meters = new RecordingMeters();
     final HeapAccount account;
     final ShardStateMachine machine;
+    final ShardStats stats;
     private final ShardLeader leader;
 
     LeaderHarness(Vertx vertx, Intake.Bounds bounds) throws Exception {
@@ -110,6 +116,7 @@ final class LeaderHarness implements AutoCloseable {
             failures.addAll(m.body().events());
         });
         NodeStats stats = new NodeStats(meters, new Names(), account);
+        this.stats = new ShardStats(0, stats, new DroppedMessages("shard-0", stats, new Events(() -> 0)), group -> {});
         FairQueue queue = new FairQueue(
                 16 << 10, tenant -> 1, new HeavyTenants(new Contention(() -> steadyMs.get() * 1_000_000)));
         ShardLeader.Parts parts = new ShardLeader.Parts(
@@ -120,7 +127,7 @@ final class LeaderHarness implements AutoCloseable {
                 new Proposer.Limits(256 << 10, 2, 0),
                 new Recovery.Patience(10_000, 5_000, disconnects),
                 steadyMs::get,
-                new ShardStats(0, stats, new DroppedMessages("shard-0", stats, new Events(() -> 0)), group -> {}),
+                this.stats,
                 vertx.createSharedWorkerExecutor("leaders", 1));
         leader = new ShardLeader(context, log, machine, new NodeIdentity("n1", 1, 3), parts, clock);
         log.lead();
@@ -320,7 +327,17 @@ final class LeaderHarness implements AutoCloseable {
         public void following() {}
     }
 
-    private static final class Names implements TenantLookup {
+    private final class Names implements TenantLookup {
+        @Override
+        public long storageQuotaBytes(long tenantId) {
+            return storageQuotaBytes;
+        }
+
+        @Override
+        public Map<Integer, ShardStorage> reportedStorage(long tenantId) {
+            return reportedStorage;
+        }
+
         @Override
         public int weight(long tenantId) {
             return 1;

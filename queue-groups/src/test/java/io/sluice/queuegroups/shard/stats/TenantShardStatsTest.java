@@ -50,7 +50,8 @@ class TenantShardStatsTest {
                     }
                 },
                 HeapAccount.unlimited());
-        node.leading(0, Map.of(7L, new TenantTotals(0, 0, 0, 0, 0, 3, 2, 0, 0, StateHeap.NONE, 0, QueueLevels.NONE)));
+        var totals = Map.of(7L, new TenantTotals(0, 0, 0, 0, 0, 3, 2, 0, 0, StateHeap.NONE, 0, QueueLevels.NONE));
+        node.leading(0, totals, new EvictableStreams(totals));
         node.tenant(7).published(1);
         node.publish((shard, uses) -> {});
 

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.control.queues;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.OptionRules;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
@@ -30,13 +31,14 @@ public final class FormRules {
 
     /**
      * Returns a queue's options after a request. If the queue type changes, the options that the request omits are
-     * adapted.
+     * adapted. A retention that the request sets is no longer {@linkplain OptionRules#endsEviction evictable}.
      */
     public static QueueOptions changed(QueueOptions before, Map<String, Object> request) {
         GroupForm from = before.get(QueueOption.FORM);
         GroupForm to = before.with(request).get(QueueOption.FORM);
         QueueOptions after = forCompaction(from == to ? before : adapted(withoutDefaultLimit(before), to), request)
                 .with(request);
+        after = OptionRules.endsEviction(request) ? after.with(QueueOption.EVICT_ACKED, false) : after;
         // The consumers of a former work queue name no subscription. Without a default subscription that they share,
         // each would get its own copy of every message.
         boolean needsDefault = from == GroupForm.WORK
@@ -65,7 +67,8 @@ public final class FormRules {
     static QueueOptions adapted(QueueOptions before, GroupForm to) {
         QueueOptions options = before.with(QueueOption.FORM, to)
                 .with(QueueOption.COMPACT, false)
-                .with(QueueOption.KEEP_UNACKED, false);
+                .with(QueueOption.KEEP_UNACKED, false)
+                .with(QueueOption.EVICT_ACKED, false);
         if (to == GroupForm.STATE) {
             long keys = before.get(QueueOption.MAX_MESSAGES);
             return options.with(QueueOption.OVERFLOW, OverflowPolicy.REJECT)

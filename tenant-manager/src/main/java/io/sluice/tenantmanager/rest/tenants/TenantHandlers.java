@@ -306,6 +306,9 @@ public final class TenantHandlers {
             answer.put(limit.label(), row);
         }
         answer.getJsonObject(LimitName.UNACKED_MESSAGES.label()).put("reserved", usage.reservedUnacked());
+        if (usage.evictableBytes() > 0) {
+            answer.getJsonObject(LimitName.STORAGE_BYTES.label()).put("evictable", usage.evictableBytes());
+        }
         return answer;
     }
 

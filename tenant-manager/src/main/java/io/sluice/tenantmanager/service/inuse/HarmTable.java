@@ -92,6 +92,7 @@ final class HarmTable {
                             Check.LENGTH),
                     rules(Scope.QUEUE, "compact", Direction.ANY, Harm.DROPS_LATER, Check.IN_USE),
                     rules(Scope.QUEUE, "keepUnacked", Direction.OFF, Harm.DROPS_LATER, Check.IN_USE),
+                    rules(Scope.QUEUE, "evictAcked", Direction.ON, Harm.DROPS_LATER, Check.WARNING),
                     rules(Scope.QUEUE, "tombstoneMs compactionLagMs", Direction.LOWER, Harm.DROPS_LATER, Check.WARNING),
                     rules(Scope.QUEUE, "ttlRule absentSessions", Direction.ANY, Harm.DROPS_LATER, Check.WARNING),
                     rules(Scope.QUEUE, "ackTimeoutMs", Direction.TIGHTER, Harm.FAILS, Check.ACK_TIME),

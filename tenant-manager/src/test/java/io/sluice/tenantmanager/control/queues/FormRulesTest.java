@@ -29,4 +29,25 @@ class FormRulesTest {
         assertThat(FormRules.changed(compacted, Map.of("form", "topic")).get(QueueOption.COMPACT))
                 .isFalse();
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "maxAgeMs, 5, false",
+        "maxAgeMs, 0, false",
+        "maxBytes, 9, false",
+        "maxMessages, 0, false",
+        "keepUnacked, false, false",
+        "form, topic, false",
+        "form, stream, true",
+        "keepUnacked, true, true",
+        "partitions, 2, true"
+    })
+    void aRetentionThatSomebodySetsIsNotEvictedUnlessTheySaySo(String option, String value, boolean evicts) {
+        Map<String, Object> standard = Map.of("form", "stream", "keepUnacked", true, "evictAcked", true, "maxAgeMs", 5);
+        QueueOptions changed = FormRules.changed(QueueOptions.DEFAULT.with(standard), Map.of(option, value));
+
+        assertThat(changed.get(QueueOption.EVICT_ACKED)).isEqualTo(evicts);
+        assertThat(FormRules.changed(changed, standard).get(QueueOption.EVICT_ACKED))
+                .isTrue();
+    }
 }

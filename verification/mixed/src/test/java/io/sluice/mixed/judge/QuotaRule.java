@@ -22,6 +22,7 @@ final class QuotaRule {
     private final Nodes nodes;
     private final Tenant tenant;
     private boolean reported;
+    private long evictableBytes;
 
     QuotaRule(Nodes nodes, Tenant tenant) {
         this.nodes = nodes;
@@ -55,10 +56,16 @@ final class QuotaRule {
 
     private boolean knows(int node, Census census) {
         JsonObject usage = nodes.read(node, tenant.path() + "/usage").getJsonObject("usage", new JsonObject());
+        evictableBytes = usage.getJsonObject("storageBytes", new JsonObject()).getLong("evictable", 0L);
         return QUOTAS.stream()
                 .filter(quota -> census.quota(quota) < Long.MAX_VALUE)
-                .allMatch(quota ->
-                        usage.getJsonObject(quota, new JsonObject()).getLong("used", -1L) == use(census, quota));
+                .allMatch(quota -> usage.getJsonObject(quota, new JsonObject()).getLong("used", -1L)
+                        == use(census, quota) - exempt(quota));
+    }
+
+    /** Returns the part of the use that does not count towards the quota. */
+    private long exempt(String quota) {
+        return quota.equals("storageBytes") ? evictableBytes : 0;
     }
 
     /** Whether the next operation will be judged. */
@@ -75,10 +82,10 @@ final class QuotaRule {
         reported = false;
         for (String quota : judged ? QUOTAS : List.<String>of()) {
             long limit = Math.max(before.quota(quota), now.quota(quota));
-            long from = use(before, quota);
+            long from = use(before, quota) - exempt(quota);
             // A link copies in the background, and may cross the quota as a publisher does.
             long copied = quota.equals("storageBytes") ? Math.max(0, copiedBytes(now) - copiedBytes(before)) : 0;
-            long to = use(now, quota) - copied;
+            long to = use(now, quota) - copied - exempt(quota);
             if (to > limit && to > from && (from > limit || !publishes || !quota.equals("storageBytes"))) {
                 throw Finding.suspected(
                         Finding.Rule.QUOTAS,

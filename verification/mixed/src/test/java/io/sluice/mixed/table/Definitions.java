@@ -55,6 +55,7 @@ final class Definitions {
                 JsonObject.of("form", "stream", "maxAgeMs", dice.any(200, 600_000)),
                 JsonObject.of("form", "stream", "compact", true),
                 JsonObject.of("form", "stream", "keepUnacked", dice.percent(80), "maxMessages", 1 + dice.below(3)),
+                JsonObject.of("form", "stream", "keepUnacked", true, "evictAcked", true),
                 JsonObject.of("paused", dice.percent(50)),
                 JsonObject.of("priority", true),
                 JsonObject.of("fairBy", "key"),

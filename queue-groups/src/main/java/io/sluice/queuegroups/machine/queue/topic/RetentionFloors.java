@@ -45,6 +45,10 @@ public record RetentionFloors(TopicSubscriptions subscriptions, TopicMessageList
 
     private void set(TopicSubscription subscription, long position) {
         TopicMessageList list = subscription.list;
+        if (list.extras.acked() != null) {
+            // Unlike the floors, the acked range is part of a snapshot.
+            lists.beforeChange(list);
+        }
         long before = list.extras.lowestFloor();
         list.extras.setFloor(subscription.id(), position);
         if (list.extras.lowestFloor() != before) {

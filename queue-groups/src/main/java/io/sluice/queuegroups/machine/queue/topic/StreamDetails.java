@@ -32,9 +32,10 @@ public final class StreamDetails {
         all = stableOffset < ready.end() ? all.with("stableOffset", stableOffset) : all;
         long older = unsettled.messagesBefore(ready.headPosition());
         long newer = unsettled.messages() - older;
-        // Without compaction and aborts, a gap is a message that was delivered out of order under an earlier queue
-        // type.
-        long inGaps = compaction == null && newer > 0 ? Math.min(gaps - abortedOffsets(list), newer) : 0;
+        // Without compaction, evictions and aborts, a gap is a message that was delivered out of order under an earlier
+        // queue type.
+        boolean leavesGaps = compaction != null || list.extras.acked() != null;
+        long inGaps = !leavesGaps && newer > 0 ? Math.min(gaps - abortedOffsets(list), newer) : 0;
         long unretained = inLists - ready.messages() + older + inGaps;
         all = unretained == 0 ? all : all.with("unretained", unretained);
         return compaction == null ? all : compaction.describe(all);

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a message list that only a stream needs: the index of record times, the state of compaction, the
- * records of aborted Kafka transactions, and the {@link RetentionFloors}. Every {@link TopicMessageList} has one
- * instance, which is usually empty in a topic.
+ * records of aborted Kafka transactions, the {@link RetentionFloors} and the {@link AckedRange}. Every
+ * {@link TopicMessageList} has one instance, which is usually empty in a topic.
  *
  * <p>After a stream has become a topic, the index stays, and ticks remove the aborted records.
  */
@@ -54,6 +54,9 @@ public final class StreamExtras {
     /** It is placed before {@code keepUnacked} is switched on, and has no effect until then. */
     private PlacedFloor placed = PlacedFloor.NONE;
 
+    /** Null unless the list is the unfiltered list of a stream with {@code evictAcked}. */
+    private @Nullable AckedRange acked;
+
     StreamExtras(TopicMessageList messageList) {
         this.messageList = messageList;
         this.ready = messageList.ready;
@@ -82,10 +85,38 @@ public final class StreamExtras {
         if (floors == null && position != RetentionFloors.NONE) {
             floors = new DueTimes();
         }
-        if (floors != null) {
-            floors.set(subscriptionId, position);
-            floors = floors.size() == 0 ? null : floors;
+        if (floors == null) {
+            return;
         }
+        long before = floors.nextMs();
+        floors.set(subscriptionId, position);
+        floors = floors.size() == 0 ? null : floors;
+        if (acked != null && floors == null) {
+            acked.close(before);
+        } else if (acked != null && position != RetentionFloors.NONE) {
+            acked.reach(position);
+        }
+    }
+
+    /** Creates or discards the {@link AckedRange} according to the present definition. */
+    void updateAckedRange() {
+        if (!messageList.retains() || !messageList.definition().evictsAcked()) {
+            acked = null;
+        } else if (acked == null) {
+            acked = new AckedRange(messageList, floors != null);
+        }
+    }
+
+    /** Returns null unless this is the unfiltered list of a stream with {@code evictAcked}. */
+    @Nullable
+    AckedRange acked() {
+        return acked;
+    }
+
+    /** Applies an EVICT_ACKED. The list must have an {@link #acked()} range. */
+    public void evictAcked(long offset) {
+        long gapEnd = Objects.requireNonNull(acked).evictBefore(offset);
+        transactedFrom = transactedFrom == 0 ? 0 : Math.max(transactedFrom, gapEnd);
     }
 
     long floorOf(long subscriptionId) {
@@ -243,6 +274,7 @@ public final class StreamExtras {
         return (times == null ? 0 : times.heapBytes())
                 + (long) RetentionFloors.HEAP_BYTES * floorCount()
                 + placed.heapBytes()
+                + (acked == null ? 0 : AckedRange.HEAP_BYTES)
                 + (compaction == null ? 0 : Compaction.HEAP_BYTES)
                 + (aborted == null ? 0 : aborted.heapBytes());
     }
@@ -256,6 +288,9 @@ public final class StreamExtras {
         }
         if (aborted != null) {
             aborted.verify();
+        }
+        if (acked != null) {
+            acked.verify();
         }
     }
 
@@ -281,6 +316,9 @@ public final class StreamExtras {
         if (!placed.isNone()) {
             placed.write(out);
         }
+        if (acked != null) {
+            acked.write(out);
+        }
     }
 
     void read(StateReader in, int flags) {
@@ -293,5 +331,8 @@ public final class StreamExtras {
                 ? null
                 : new AbortedRecords(messageList, MessageList.read(in, messageList.context.ledger()));
         placed = (flags & HAS_GROUP_FLOOR) == 0 ? PlacedFloor.NONE : PlacedFloor.read(in);
+        if (acked != null) {
+            acked.read(in);
+        }
     }
 }

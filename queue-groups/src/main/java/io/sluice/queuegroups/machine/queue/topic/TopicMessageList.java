@@ -103,6 +103,7 @@ public final class TopicMessageList {
             ready.sealEvery(SESSION_CHUNK_RUNS);
         }
         extras.updateCompaction();
+        extras.updateAckedRange();
     }
 
     TopicMessageList(long id, ListMatch match, Shared shared, @Nullable SessionMessageList session) {
@@ -290,6 +291,7 @@ public final class TopicMessageList {
      */
     public void applyDefinition() {
         extras.updateCompaction();
+        extras.updateAckedRange();
         if (!definition().keepsUnacked()) {
             extras.removeGroupFloor();
         }

@@ -120,6 +120,12 @@ public final class TopicMessageLists {
         return byMatch.get(match);
     }
 
+    /** Returns the range of a stream with {@code evictAcked}, or null. The caller must not change it. */
+    public @Nullable AckedRange ackedRange() {
+        TopicMessageList unfiltered = findReadOnly(ListMatch.ALL);
+        return unfiltered == null ? null : unfiltered.extras.acked();
+    }
+
     /**
      * Lets a running snapshot capture encode the list before it changes, and returns the list. Must be called before
      * changing a list that was reached through a subscription.
