@@ -389,6 +389,11 @@ public enum FormatFeature {
     GROUP_FLOORS(7),
     /** A stream with {@code evictAcked} removes acked messages when its tenant nears the storage quota. */
     ACKED_EVICTION(7),
+    /**
+     * A consumer can ack any message of its stream's subscription by offset. A delayed message of Pulsar has an alias,
+     * by which it can be acked before it has an offset.
+     */
+    ACKS_BY_OFFSET(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */
     CONSOLIDATED_LANES(7),
     /**

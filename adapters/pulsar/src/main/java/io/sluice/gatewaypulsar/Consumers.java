@@ -267,13 +267,23 @@ final class Consumers {
         }
     }
 
-    /** Completes when the acks are applied if the client waits for that, and else at once. */
+    /** Serves ACK. If the client waits for no receipt, its tenant gets an event in place of an error. */
     Future<Reply> ack(Command command) {
-        PushedConsumer consumer = get(command.ownerId());
-        consumer.ack(new AckRequest(command.fields()));
-        FieldSettings.ACK.check(link, command.fields(), consumer.topic.name());
-        Reply receipt = Reply.acked(command.requestId(), command.ownerId());
-        return command.awaitsResponse() ? consumer.applied().map(receipt) : Future.succeededFuture(receipt);
+        PushedConsumer consumer = find(command.ownerId());
+        Future<?> acked;
+        try {
+            PushedConsumer connected = get(command.ownerId());
+            acked = connected.ack(new AckRequest(command.fields()), command.awaitsResponse());
+            FieldSettings.ACK.check(link, command.fields(), connected.topic.name());
+        } catch (Declined declined) {
+            acked = Future.failedFuture(declined);
+        }
+        if (!command.awaitsResponse()) {
+            acked.onFailure(cause -> link.report("an ack"
+                    + (consumer == null ? "" : " for " + consumer.topic.name().address()) + " has failed: "
+                    + PulsarLoop.explain(cause).reason));
+        }
+        return acked.map(Reply.acked(command.requestId(), command.ownerId()));
     }
 
     /** Serves REDELIVER_UNACKNOWLEDGED_MESSAGES. */

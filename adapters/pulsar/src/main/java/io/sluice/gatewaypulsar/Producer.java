@@ -3,6 +3,7 @@ package io.sluice.gatewaypulsar;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.Decompressor.Codec;
+import io.sluice.gateway.spi.session.MessageAliases;
 import io.sluice.gateway.spi.session.ScratchBytes;
 import io.sluice.gatewaypulsar.wire.Command;
 import io.sluice.gatewaypulsar.wire.Declined;
@@ -50,6 +51,7 @@ final class Producer {
     private final long id;
     private final Topic topic;
     private final ArrayDeque<Send> sends = new ArrayDeque<>(2);
+    private final MessageAliases aliases = new MessageAliases();
 
     /** Completes when no send is left. Null while the producer takes sends. */
     private @Nullable Promise<Void> stopped;
@@ -59,7 +61,7 @@ final class Producer {
 
     private boolean ended;
 
-    /** @param offset completes with that of the first message, or with 0 for delayed messages */
+    /** @param offset completes with that of the first message, or see {@link MessageId#offsetOfAlias} */
     private record Send(long sequence, long highestSequence, Future<Long> offset) {}
 
     Producer(Producers owner, long id, Topic topic) {
@@ -132,10 +134,11 @@ final class Producer {
     }
 
     /** @param messages in wire form, with their deferrals if they are delayed */
-    private record Stored(int count, ByteBuffer messages, boolean delayed) {}
+    private record Stored(int count, ByteBuffer messages, boolean delayed, long alias) {}
 
     private Stored storedForm(SentBatch batch, ByteBuffer plain) {
         boolean delayed = batch.deliverAtMs() > link.loop.node.nowMs().getAsLong();
+        long alias = delayed ? aliases.next(batch.deliverAtMs(), link.loop.node.directory()) : 0;
         ScratchBytes<Declined> out = link.loop.converted;
         int[] count = {0};
         int maxBytes = link.core.maxMessageBytes();
@@ -144,7 +147,8 @@ final class Producer {
             batch.forEach(plain, message -> {
                 if (delayed) {
                     ByteBuffer alone = message.writeTo(ByteBuffer.allocate(message.sizeBytes()));
-                    ByteBuffer deferred = deferral(batch.deliverAtMs()).attachTo(alone.flip());
+                    ByteBuffer deferred =
+                            deferral(batch.deliverAtMs()).attachTo(aliases.attach(alone.flip(), alias, count[0]));
                     reserve(out, deferred.remaining(), maxBytes).put(deferred);
                     out.checkRoom((long) count[0] * DELAYED_BYTES);
                 } else {
@@ -152,7 +156,7 @@ final class Producer {
                 }
                 count[0]++;
             });
-            return new Stored(count[0], out.copy(), delayed);
+            return new Stored(count[0], out.copy(), delayed, alias);
         } finally {
             link.worked(Math.max(0, out.reservedBytes() - plain.remaining()));
             out.end();
@@ -195,7 +199,7 @@ final class Producer {
             ByteBuffer message = batch.messages.slice(at, MessageFormat.sizeBytes(batch.messages, at));
             stored.add(owner.delayed.publish(topic.name().address(), message, true));
         }
-        return Future.all(stored).map(0L);
+        return Future.all(stored).map(MessageId.offsetOfAlias(batch.alias));
     }
 
     private void decided(AsyncResult<Long> outcome) {

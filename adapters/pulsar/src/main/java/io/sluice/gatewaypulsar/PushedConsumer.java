@@ -36,9 +36,6 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
     /** How long a consumer that has lost the active role may keep its messages without acking any. */
     private static final int HANDOVER_PATIENCE_MS = 10_000;
 
-    /** The work of looking at one unacked message, in the bytes of a frame that take as long. */
-    private static final int VISIT_BYTES = 8;
-
     final Topic topic;
     final SubscribeRequest request;
     final KeptSeek seek;
@@ -49,6 +46,7 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
     private final CreditPrefetch prefetch;
     private final DeliveryBuffer<AdapterConsumer> held;
     private final Unacked unacked;
+    private final ConsumerAcks acks;
     private final Runnable pump = this::pump;
 
     private long permits;
@@ -74,9 +72,11 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
         this.seek = seek;
         this.epoch = request.epoch();
         this.held = new DeliveryBuffer<>(link.wire);
-        this.unacked = new Unacked(link.gateway::nowMs, link.core.unackedHeap().part(0), source.granted.offset());
+        this.unacked = new Unacked(link.core.unackedHeap().part(0), source.granted.offset());
+        this.acks = new ConsumerAcks(link, topic, source, unacked);
         this.prefetch = new CreditPrefetch(link.gateway, this, source, false);
         source.listen(this::delivered, end -> dismiss(null));
+        source.whenAckedElsewhere(this::ackedElsewhere);
         if (request.type() == Type.FAILOVER) {
             // The first notice must follow the response to SUBSCRIBE.
             link.gateway.atEndOfTurn(() -> source.whenActiveChanges(active -> {
@@ -84,6 +84,7 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
                     link.send(Reply.active(request.consumerId(), active));
                     roleCount++;
                     if (!active) {
+                        acks.demoted();
                         watchHandover(roleCount, unacked.count());
                     }
                 }
@@ -138,7 +139,7 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
         while (!held.isEmpty() && !isPaused() && !prefetch.isWithdrawing()) {
             Delivery<AdapterConsumer> next = held.first();
             long offset = next.run().offsetOf(next.tag());
-            if (unacked.takeEarly(offset)) {
+            if (unacked.takeAckedUnsent(next.tag())) {
                 source.ackSoon(held.take().tag());
             } else if (permits == 0 || !owner.mayWrite(this)) {
                 break;
@@ -184,27 +185,48 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
         return true;
     }
 
-    /** Throws {@link Declined}. */
-    void ack(AckRequest ack) {
+    /**
+     * Serves an ACK. Throws {@link Declined}.
+     *
+     * @param awaitsAll whether the result waits for the acks by tag too, which fail only if the consumer ends
+     */
+    Future<?> ack(AckRequest ack, boolean awaitsAll) {
+        Future<?> byOffset = Future.succeededFuture();
         if (ack.isTransactional()) {
             throw Declined.transactions();
         } else if (ack.isUnreadable()) {
             link.report(
                     "a consumer could not parse a message of " + topic.name().address() + ", which is redelivered");
-            ack.forEachOffset(topic.ledger(), offset -> fail(unacked.takeUnreadable(offset), UNREADABLE_DELAY_MS));
+            for (MessageId id : ack.ids()) {
+                fail(id.ledger() == topic.ledger() ? unacked.takeUnreadable(id.offset()) : 0, UNREADABLE_DELAY_MS);
+            }
         } else if (!ack.isCumulative()) {
-            ack.forEachOffset(topic.ledger(), offset -> unacked.ack(offset, request.isSingle(), source::ackSoon));
+            byOffset = acks.ackEach(ack.ids());
         } else if (request.isSingle()) {
-            ack.forEachOffset(
-                    topic.ledger(), offset -> link.worked(VISIT_BYTES * unacked.ackThrough(offset, source::ackSoon)));
+            byOffset = acks.ackThrough(ack.ids());
         } else {
             throw Declined.notAllowed("a cumulative ack needs an Exclusive or Failover subscription: ack each message");
         }
         pump();
+        return awaitsAll ? Future.join(byOffset, settled()) : byOffset;
+    }
+
+    /** Settles the tags here too, so that they leave the prefetch and the tenant's quota. */
+    private void ackedElsewhere(long firstTag, long firstOffset, int count) {
+        if (!ended) {
+            for (int i = 0; i < count; i++) {
+                unacked.ackedElsewhere(firstOffset + i, firstTag + i, source::ackSoon);
+            }
+            pump();
+        }
     }
 
     /** Completes when the shard has applied all acks so far. */
     Future<Void> applied() {
+        return acks.whenDecided().compose(decided -> settled());
+    }
+
+    private Future<Void> settled() {
         return source.applied()
                 .compose(applied -> applied
                         ? Future.succeededFuture()
@@ -334,7 +356,7 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
      */
     Future<Refusal> close(boolean delete) {
         abandon();
-        closed = closed == null ? source.applied().compose(applied -> source.close(delete)) : closed;
+        closed = closed == null ? applied().transform(applied -> source.close(delete)) : closed;
         return closed;
     }
 

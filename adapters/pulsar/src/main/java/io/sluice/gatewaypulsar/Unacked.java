@@ -2,54 +2,44 @@ package io.sluice.gatewaypulsar;
 
 import io.sluice.gateway.spi.HeapCharge;
 import it.unimi.dsi.fastutil.longs.Long2LongLinkedOpenHashMap;
+import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongIterator;
 import it.unimi.dsi.fastutil.longs.LongList;
 import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
 import it.unimi.dsi.fastutil.longs.LongSet;
+import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 
 /**
- * The messages that one consumer was sent and has not settled, and the acks that have come before their messages.
- *
- * <p>After a reconnect or a redelivery, a client may ack what it got earlier. Such an <em>early</em> ack is kept for a
- * short time, and applied when its message comes. If it is lost, the message is delivered again. <em>Confined to:</em>
- * the connection's event loop.
+ * The messages that one consumer was sent and has not settled, and the deliveries that were acked before it was sent
+ * them. <em>Confined to:</em> the connection's event loop.
  */
 final class Unacked {
-    static final int MAX_EARLY_COUNT = 10_000;
-
-    /** An early ack that is kept for longer might skip a message that a later seek replays. */
-    static final int EARLY_MS = 30_000;
-
     /** For an entry of a hash table that has just grown, and so is three eighths full. */
     private static final int ENTRY_BYTES = 64;
 
     private static final int SMALL_TABLE = 64;
 
-    private final LongSupplier nowMs;
     private final HeapCharge heap;
 
     /** The tag of each offset, in the order of the tags. */
     private final Long2LongLinkedOpenHashMap tags = new Long2LongLinkedOpenHashMap(2);
 
-    /** The time of each early ack by its offset, oldest first. */
-    private final Long2LongLinkedOpenHashMap early = new Long2LongLinkedOpenHashMap(2);
+    /** The tags of the deliveries that were acked by offset before they were sent. */
+    private final LongSortedSet ackedUnsent = new LongAVLTreeSet();
 
     /** The offsets that the client could not parse. No cumulative ack of a later message covers them. */
     private final LongSet unreadable = new LongOpenHashSet(2);
 
-    private long earlyThroughOffset;
-    private long earlyThroughMs;
+    private long lastSentTag;
 
     /** The offset that follows the last delivery, if deliveries are in order. */
     private long nextOffset;
 
     private long bytes;
 
-    Unacked(LongSupplier nowMs, HeapCharge heap, long firstOffset) {
-        this.nowMs = nowMs;
+    Unacked(HeapCharge heap, long firstOffset) {
         this.heap = heap;
         this.nextOffset = firstOffset;
     }
@@ -68,31 +58,35 @@ final class Unacked {
         return tags.isEmpty() ? nextOffset : Math.min(nextOffset, tags.firstLongKey());
     }
 
-    /** Returns whether an early ack covers the message, which is then not sent. Uses that ack up. */
-    boolean takeEarly(long offset) {
-        if (early.isEmpty() && earlyThroughOffset == 0) {
-            return false;
+    /** Records that the shard has acked a delivery by its offset. If the client has it, passes its tag on. */
+    void ackedElsewhere(long offset, long tag, LongConsumer ackedTags) {
+        if (tag > lastSentTag) {
+            ackedUnsent.add(tag);
+            charge();
+        } else if (tags.get(offset) == tag) {
+            ack(offset, ackedTags);
         }
-        expireEarly();
-        boolean covered = early.containsKey(offset) || (offset <= earlyThroughOffset && !unreadable.contains(offset));
-        early.remove(offset);
-        earlyThroughOffset = offset >= earlyThroughOffset ? 0 : earlyThroughOffset;
-        nextOffset = covered ? offset + 1 : nextOffset;
-        charge();
-        return covered;
     }
 
-    private void expireEarly() {
-        long oldestMs = nowMs.getAsLong() - EARLY_MS;
-        while (!early.isEmpty() && (early.size() > MAX_EARLY_COUNT || early.get(early.firstLongKey()) < oldestMs)) {
-            early.removeFirstLong();
+    /** Returns whether the next delivery is acked already, and so must not be sent. Tags must rise. */
+    boolean takeAckedUnsent(long tag) {
+        boolean acked = false;
+        while (!ackedUnsent.isEmpty() && ackedUnsent.firstLong() <= tag) {
+            acked = ackedUnsent.firstLong() == tag;
+            ackedUnsent.remove(ackedUnsent.firstLong());
+            charge();
         }
-        earlyThroughOffset = earlyThroughMs < oldestMs ? 0 : earlyThroughOffset;
+        return acked;
+    }
+
+    boolean has(long offset) {
+        return tags.containsKey(offset);
     }
 
     void sent(long offset, long tag, int sizeBytes) {
         take(offset);
         tags.put(offset, tag);
+        lastSentTag = tag;
         bytes += sizeBytes;
         nextOffset = offset + 1;
         charge();
@@ -119,30 +113,23 @@ final class Unacked {
         return tag;
     }
 
-    /**
-     * Acks one message, now or when it comes.
-     *
-     * @param inOrder whether deliveries are in order, so that a lower offset cannot come any more
-     */
-    void ack(long offset, boolean inOrder, LongConsumer ackedTags) {
+    /** Acks one message, and returns whether the consumer had it. */
+    boolean ack(long offset, LongConsumer ackedTags) {
+        unreadable.remove(offset);
         long tag = take(offset);
         if (tag != 0) {
-            unreadable.remove(offset);
             ackedTags.accept(tag);
-        } else if ((!inOrder || offset >= nextOffset) && heap.hasRoomFor(ENTRY_BYTES)) {
-            early.putAndMoveToLast(offset, nowMs.getAsLong());
-            expireEarly();
         }
-        charge();
+        return tag != 0;
     }
 
     /**
-     * Acks a message, and those with lower offsets that were sent before it. Deliveries must be in order.
+     * Acks a message that the consumer has, and those with lower offsets that were sent before it. Deliveries must be
+     * in order.
      *
      * @return how many messages it has visited
      */
     int ackThrough(long offset, LongConsumer ackedTags) {
-        boolean isSent = tags.containsKey(offset);
         LongList covered = new LongArrayList();
         int visited = 0;
         for (LongIterator sent = tags.keySet().iterator(); sent.hasNext(); visited++) {
@@ -150,16 +137,22 @@ final class Unacked {
             if (each == offset || (each < offset && !unreadable.contains(each))) {
                 covered.add(each);
             }
-            if (each == offset || (each > offset && !isSent)) {
+            if (each == offset) {
                 break;
             }
         }
-        covered.forEach((long each) -> ack(each, true, ackedTags));
-        if (offset >= nextOffset) {
-            earlyThroughOffset = Math.max(earlyThroughOffset, offset);
-            earlyThroughMs = nowMs.getAsLong();
-        }
+        covered.forEach((long each) -> ack(each, ackedTags));
         return visited;
+    }
+
+    /** Records that the shard has applied a cumulative ack by offset. */
+    void ackedThrough(long offset) {
+        nextOffset = Math.max(nextOffset, offset + 1);
+    }
+
+    /** Returns the lower offsets that a cumulative ack must leave out, rising. */
+    long[] unreadableBefore(long offset) {
+        return unreadable.longStream().filter(each -> each < offset).sorted().toArray();
     }
 
     /** Removes all messages, which will be delivered again. Returns their tags, rising. */
@@ -174,7 +167,7 @@ final class Unacked {
     }
 
     private void charge() {
-        heap.set((long) ENTRY_BYTES * (tags.size() + early.size() + unreadable.size()));
+        heap.set((long) ENTRY_BYTES * (tags.size() + ackedUnsent.size() + unreadable.size()));
     }
 
     void close() {

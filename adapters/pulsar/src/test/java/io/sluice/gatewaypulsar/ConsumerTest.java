@@ -103,23 +103,6 @@ class ConsumerTest {
     }
 
     @Test
-    void forgetsEarlyAcksBeyondTheirLimits() {
-        rig.fill(3);
-        client.ask(WireClient.subscribe(SubType.Shared, 1, same -> {}));
-        client.ack(AckType.Individual, 0);
-        client.ack(
-                AckType.Individual,
-                LongStream.range(100, 100 + Unacked.MAX_EARLY_COUNT).toArray());
-        client.flow(1);
-        assertThat(client.entries()).containsExactly(0L);
-
-        client.ack(AckType.Individual, 2);
-        rig.node.passEverywhere(Unacked.EARLY_MS + 1_000);
-        client.flow(10);
-        assertThat(client.entries()).containsExactly(1L, 2L);
-    }
-
-    @Test
     void usesANewEpochOnlyForMessagesThatFollowTheRelease() {
         rig.fill(200);
         client.withConsumer(SubType.Exclusive, 20).all();

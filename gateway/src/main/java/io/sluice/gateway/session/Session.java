@@ -5,6 +5,7 @@ import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.session.consumer.ClientConsumer;
 import io.sluice.gateway.session.consumer.ConsumerSession;
+import io.sluice.gateway.session.consumer.OffsetAckSession;
 import io.sluice.gateway.session.declare.DeclareSession;
 import io.sluice.gateway.session.declare.RoutingSession;
 import io.sluice.gateway.session.lookup.DurabilityNotices;
@@ -25,6 +26,7 @@ import io.sluice.gateway.session.scope.IgnoredOptions;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.session.scope.SessionStateClaims;
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.AckedOffsets;
 import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.FoundSubscription;
 import io.sluice.gateway.spi.Operations;
@@ -99,6 +101,8 @@ final class Session implements Operations {
     private @Nullable TransactSession transactions;
     /** Created at its first use. */
     private @Nullable DeferredSession deferred;
+    /** Null until the first call of {@link #ackOffsets}. */
+    private @Nullable OffsetAckSession offsetAcks;
 
     private final DurabilityNotices durabilities;
     private final PartitionNotices partitions;
@@ -187,6 +191,12 @@ final class Session implements Operations {
     @Nullable
     ClientConsumer consumer(int handle) {
         return consumers.get(handle);
+    }
+
+    @Override
+    public Future<Void> ackOffsets(int handle, AckedOffsets acked) {
+        offsetAcks = offsetAcks == null ? new OffsetAckSession(scope) : offsetAcks;
+        return offsetAcks.ack(consumers.get(handle), acked);
     }
 
     @Override
@@ -440,6 +450,9 @@ final class Session implements Operations {
         }
         if (deferred != null) {
             deferred.end();
+        }
+        if (offsetAcks != null) {
+            offsetAcks.end();
         }
         scope.rules.end();
     }

@@ -55,6 +55,9 @@ public interface ConsumerControl {
         /** Returns whether the consumer has missed an ack timeout, and has not recovered since. */
         boolean isTimedOut();
 
+        /** Returns whether the gateway has ever requeued a message of this consumer for its ack timeout. */
+        boolean hasEverTimedOut();
+
         /**
          * Treats the consumer as timed out, without an event, or lets it recover. It is blocked while the late message
          * of another consumer fills a prefetch that both share. A block reaches the shard with the next settlement.

@@ -65,6 +65,13 @@ public interface ConsumerListener {
     default void settled(int handle, long count) {}
 
     /**
+     * Reports that {@link Operations#ackOffsets} has acked deliveries of this consumer, whose tags and offsets are
+     * consecutive. They may not have arrived yet. They count as unacked in the gateway until the link settles them too.
+     * A consumer of several partitions gets no such report.
+     */
+    default void ackedElsewhere(int handle, long firstTag, long firstOffset, int count) {}
+
+    /**
      * Reports that the message's ack is overdue, so the client should requeue it. Requires the feature
      * {@code OVERDUE_ACKS}.
      */

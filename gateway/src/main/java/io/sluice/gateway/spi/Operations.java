@@ -161,6 +161,14 @@ public interface Operations {
     void settle(int handle, @Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags);
 
     /**
+     * Acks messages of a stream for the subscription of a consumer, wherever they are: at any consumer, requeued,
+     * unread or still scheduled. The consumer must read one partition. The future completes when the acks are applied.
+     * If it fails, some of them may be applied too. A consumer that has any of the messages learns of it through
+     * {@link ConsumerListener#ackedElsewhere}.
+     */
+    Future<Void> ackOffsets(int handle, AckedOffsets acked);
+
+    /**
      * Sends a consumer's delayed acks to its shard now. The gateway delays acks only for a client with the feature
      * {@code DELAYED_ACKS}.
      */

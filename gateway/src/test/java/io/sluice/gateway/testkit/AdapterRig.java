@@ -169,7 +169,16 @@ public final class AdapterRig {
 
     /** The texts of the tenant's events about clients that have not waited for a hold. */
     public List<String> timeouts() {
-        return meters.events().find("acme", event -> event.kind() == Event.Kind.CLIENT_TIMED_OUT, 100).stream()
+        return events(Event.Kind.CLIENT_TIMED_OUT);
+    }
+
+    /** The texts of the tenant's events about refusals. */
+    public List<String> refusals() {
+        return events(Event.Kind.CLIENT_REFUSED);
+    }
+
+    private List<String> events(Event.Kind kind) {
+        return meters.events().find("acme", event -> event.kind() == kind, 100).stream()
                 .map(Event::text)
                 .toList();
     }
@@ -277,6 +286,12 @@ public final class AdapterRig {
             }
             time.pass(Math.min(left, TICK_MS));
         }
+    }
+
+    /** Lets the scheduled messages that are due enter their queues, which must have no partitions. */
+    public void forwardDue() {
+        machine.forwardsOfDue().forEach(shards::submit);
+        settle();
     }
 
     /** Lets the answers through that {@link FakeShards#hold} has held back. */

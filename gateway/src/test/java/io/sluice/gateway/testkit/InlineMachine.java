@@ -1,17 +1,22 @@
 package io.sluice.gateway.testkit;
 
+import io.sluice.protocol.Deferral;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.DeferredCounts;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
+import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
+import io.sluice.queuegroups.machine.queue.OutboxHead;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +46,24 @@ final class InlineMachine {
     boolean pass(long ms) {
         nowMs += ms;
         return machine.nextDueMs() <= nowMs;
+    }
+
+    /** Returns the commands that a leader logs to move the due messages of queues without partitions. */
+    List<ShardCommand> forwardsOfDue() {
+        List<ShardCommand> commands = new ArrayList<>();
+        for (OutboxId id : machine.outboxes().toForward()) {
+            OutboxHead head = Objects.requireNonNull(machine.outboxes().head(id, Integer.MAX_VALUE));
+            long position = head.firstPosition();
+            for (MessageRange range : head.ranges()) {
+                for (int i = 0; i < range.count(); i++) {
+                    ByteBuffer stored = EntryMessages.of(entry(range.index())).slice(range.firstOrdinal() + i, 1);
+                    commands.add(
+                            new ForwardCommand(id.toQueueId(), id.groupId(), position++, 1, Deferral.removeFrom(stored))
+                                    .forGroup(id.tenantId(), id.toGroupId()));
+                }
+            }
+        }
+        return commands;
     }
 
     void define(ShardCommand command) {

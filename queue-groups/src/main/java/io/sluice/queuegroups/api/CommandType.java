@@ -50,6 +50,7 @@ public enum CommandType {
     DETACH_CONSUMER(23, 1, 4, 5, 6),
     ATTACH_CONSUMER(24, 1, 5),
     TIME_OUT(90, 6),
+    ACK_OFFSETS(117, 7),
     GATEWAY_LOST(25),
     SKIP_SEQUENCES(26, 1, 6),
     RECEIVE(27, 1, 2, 3, 4, 6),
@@ -130,6 +131,7 @@ public enum CommandType {
                     DETACH_CONSUMER,
                     ATTACH_CONSUMER,
                     TIME_OUT,
+                    ACK_OFFSETS,
                     RECEIVE,
                     SETTLE_RECEIPTS,
                     SCREEN,
@@ -254,6 +256,7 @@ public enum CommandType {
             case CHANGE_ROUTING, CLAIM, CHANGE_PRESENCE, DECLARE, FORWARD -> 3;
             case OPEN_PRODUCER, SUBSCRIBE, RECEIVE -> 4;
             case COPY_SUBSCRIPTION, TRANSACT -> 5;
+            case ACK_OFFSETS -> 7;
             default -> Integer.MAX_VALUE;
         };
     }

@@ -141,6 +141,12 @@ public sealed interface ShardEvent extends Effect {
     }
 
     /**
+     * An ACK_OFFSETS has acked messages that were checked out to this consumer. Their tags and their offsets are
+     * consecutive. The event can overtake their delivery, and is not repeated if it is lost.
+     */
+    record AckedElsewhere(long sender, int epoch, long firstTag, long firstOffset, int count) implements ShardEvent {}
+
+    /**
      * Delivers messages that are checked out to a consumer, with their bodies.
      *
      * @param previousTag the consumer's last unacked tag before {@code firstTag}. A gateway that has not received that
@@ -272,7 +278,7 @@ public sealed interface ShardEvent extends Effect {
      */
     record ReceiptsSettled(long sender, BitSet gone, int acked) implements ShardEvent {}
 
-    /** A DECIDE or CHECK_PREPARED is applied. Each of those commands says what its response means. */
+    /** A DECIDE, CHECK_PREPARED or ACK_OFFSETS is applied. Each of those commands says what its response means. */
     record Decided(long sender, long response) implements ShardEvent {}
 
     /** The response to CLOSE_PRODUCER: the producer does not belong to this sender, or no longer does. */

@@ -155,6 +155,9 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         if (event instanceof ShardEvent.Claimed e) {
             start(out, 15, e).appendLong(e.presenceId()).appendByte((byte) (e.resumed() ? 1 : 0));
             writeState(out, e.state());
+        } else if (event instanceof ShardEvent.AckedElsewhere e) {
+            start(out, 47, e).appendInt(e.epoch()).appendLong(e.firstTag());
+            out.appendLong(e.firstOffset()).appendInt(e.count());
         } else if (event instanceof ShardEvent.Decided e) {
             start(out, 41, e).appendLong(e.response());
         } else if (event instanceof ShardEvent.Transacted e) {
@@ -233,6 +236,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 28 -> new ShardEvent.OnTrial(sender, in.i32(), in.i64(), in.i32(), in.i64(), in.i64());
             case 29 -> SubscribedWire.readRole(sender, in, end);
             case 40 -> new ShardEvent.Transacted(sender, outcome(in));
+            case 47 -> new ShardEvent.AckedElsewhere(sender, in.i32(), in.i64(), in.i64(), in.i32());
             case 41 -> new ShardEvent.Decided(sender, in.i64());
             default -> null;
         };

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine;
 
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.AckOffsetsCommand;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
@@ -144,7 +145,7 @@ public final class CommandCheck {
             case KEEP_DELETED -> SoftDeleteCommand.read(in);
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
-            case SEEK, TRUNCATE, SET_FLOORS, DROP, EVICT_ACKED, TRANSACT, MARK, MARKED -> readForStream(type, in);
+            case SEEK, ACK_OFFSETS, TRUNCATE, SET_FLOORS, DROP, EVICT_ACKED, TRANSACT, MARK, MARKED -> readForStream(type, in);
             case CHANGE_SUBSCRIPTION, KEEP_SUBSCRIPTION, COPY_SUBSCRIPTION, SET_MODE -> readForSubscription(type, in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);
@@ -227,6 +228,7 @@ public final class CommandCheck {
     private static Payload readForStream(CommandType type, PayloadReader in) {
         return switch (type) {
             case SEEK -> SeekCommand.read(in);
+            case ACK_OFFSETS -> AckOffsetsCommand.read(in);
             case TRUNCATE -> TruncateCommand.read(in);
             case SET_FLOORS -> SetFloorsCommand.read(in);
             case DROP -> DropCommand.read(in);

@@ -44,6 +44,7 @@ final class PulsarTranscripts {
         for (SubscriptionType type : SubscriptionType.values()) {
             scripts.put("delays-" + type, script -> SubscriptionScripts.delays(script, type));
             scripts.put("acks-" + type, script -> SubscriptionScripts.acks(script, type));
+            scripts.put("acks-by-id-" + type, script -> AckScripts.byId(script, type));
             scripts.put("nacks-" + type, script -> SubscriptionScripts.negativeAcks(script, type));
             scripts.put("timeouts-" + type, script -> SubscriptionScripts.ackTimeouts(script, type));
             scripts.put("seeks-" + type, script -> PositionScripts.seeks(script, type));
@@ -53,6 +54,9 @@ final class PulsarTranscripts {
                 scripts.put("sharing-" + type, script -> SubscriptionScripts.sharing(script, type));
             }
         }
+        scripts.put("acks-delayed", AckScripts::delayed);
+        scripts.put("acks-in-a-batch", AckScripts::inABatch);
+        scripts.put("acks-beyond-the-end", AckScripts::beyondTheEnd);
         scripts.put("failover", SubscriptionScripts::failover);
         scripts.put("dead-letters", script -> SubscriptionScripts.deadLetters(script, false));
         scripts.put("retries", script -> SubscriptionScripts.deadLetters(script, true));

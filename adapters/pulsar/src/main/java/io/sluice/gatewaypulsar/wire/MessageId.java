@@ -6,12 +6,23 @@ import io.sluice.protocol.StartPosition;
  * Pulsar's name for a place in a stream. Immutable.
  *
  * @param ledger the id of the partition's queue, which is higher for a stream that is created again
- * @param entry the offset minus 1
+ * @param entry the offset minus 1. In the id that a producer gets for a delayed message, it is the message's alias
+ *     with the sign bit
  * @param batchIndex the place in a producer's batch, whose first message has the entry; 0 for none
  */
 public record MessageId(long ledger, long entry, int batchIndex) {
-    private static final int BATCH_INDEX = 4;
-    private static final int ACK_SET = 5;
+    /** The place before the first message. Before format version 7, each delayed message had it too. */
+    public static final long NO_ENTRY = -1;
+
+    public static final long MAX_ENTRY = Long.MAX_VALUE / 2;
+
+    static final int BATCH_INDEX = 4;
+    static final int ACK_SET = 5;
+
+    /** Returns what stands for the offset of a delayed message, whose alias is 0 if it has none. */
+    public static long offsetOfAlias(long alias) {
+        return alias == 0 ? 0 : (alias | Long.MIN_VALUE) + 1;
+    }
 
     /** @param offset 0 for the place before the first message */
     public static MessageId of(long ledger, long offset) {
@@ -31,11 +42,12 @@ public record MessageId(long ledger, long entry, int batchIndex) {
         return new MessageId(id.number(1), id.number(2), Math.max(0, index));
     }
 
-    /** Returns whether an ack leaves a part of a batch open. Deliveries have no batches, so it names none of them. */
-    public static boolean isPartial(Fields id) {
-        boolean[] partial = {false};
-        id.forEachNumber(ACK_SET, word -> partial[0] |= word != 0);
-        return partial[0];
+    public boolean isDelayed() {
+        return entry < NO_ENTRY;
+    }
+
+    public long alias() {
+        return entry & Long.MAX_VALUE;
     }
 
     public long offset() {
@@ -51,7 +63,7 @@ public record MessageId(long ledger, long entry, int batchIndex) {
     public StartPosition startIn(long streamLedger) {
         if (ledger == Long.MAX_VALUE) {
             return StartPosition.LATEST;
-        } else if (ledger == streamLedger && entry > Long.MAX_VALUE / 2) {
+        } else if (ledger == streamLedger && entry > MAX_ENTRY) {
             throw Declined.notAllowed("no message can have the entry " + entry
                     + ", which is too large: start at earliest, at latest or at a time");
         } else if (ledger > streamLedger) {

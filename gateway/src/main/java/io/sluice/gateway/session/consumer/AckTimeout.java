@@ -52,6 +52,8 @@ public final class AckTimeout implements AckTiming {
     /** The value of {@link #writtenTag} when the consumer last timed out. */
     private long writtenTagAtTimeout = Long.MAX_VALUE;
 
+    private boolean everTimedOut;
+
     /** The consumer whose messages are timed. */
     public interface Owner {
         int handle();
@@ -122,6 +124,11 @@ public final class AckTimeout implements AckTiming {
     }
 
     @Override
+    public boolean hasEverTimedOut() {
+        return everTimedOut;
+    }
+
+    @Override
     public void setBlocked(boolean blocked) {
         recovery.setBlocked(blocked);
     }
@@ -187,6 +194,7 @@ public final class AckTimeout implements AckTiming {
         if (mayClose) {
             scope.lastTimeout = new TimedOut(queue.address(), timer);
         }
+        everTimedOut = true;
         owner.requeueExpired(tag, reason, mayClose);
         if (recovery.isTimedOut()) {
             // A shard that has requeued the other messages for a successor sends no notice. They must leave the quota.

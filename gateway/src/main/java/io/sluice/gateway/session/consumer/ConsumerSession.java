@@ -296,6 +296,8 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
             onResumed(response);
         } else if (event instanceof ShardEvent.AckOverdue overdue && checkEpochOrClose(overdue.epoch())) {
             deliveries.onAckOverdue(overdue, batcher());
+        } else if (event instanceof ShardEvent.AckedElsewhere acked && checkEpochOrClose(acked.epoch())) {
+            deliveries.listener().ackedElsewhere(handle, acked.firstTag(), acked.firstOffset(), acked.count());
         } else if (event instanceof ShardEvent.OnTrial trial && checkEpochOrClose(trial.epoch())) {
             deliveries.suspectNotice = trial;
         } else if (event instanceof ShardEvent.RoleChanged changed && checkEpochOrClose(changed.epoch())) {

@@ -1,5 +1,6 @@
 package io.sluice.gateway.spi.session;
 
+import io.sluice.gateway.spi.AckedOffsets;
 import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.ConsumerListener;
 import io.sluice.gateway.spi.Operations;
@@ -29,6 +30,7 @@ public final class AdapterConsumer {
     private final UnackedBytes unackedBytes;
     private final ArrayDeque<Awaited> awaited = new ArrayDeque<>(0);
     Consumer<ConsumerListener.Run> delivered = run -> {};
+    AckListener ackedElsewhere = (firstTag, firstOffset, count) -> {};
     private Consumer<Refusal> ended = end -> {};
     private @Nullable Promise<Refusal> closed;
     private Consumer<Boolean> activeChanged = active -> {};
@@ -45,6 +47,11 @@ public final class AdapterConsumer {
     private long lastAck;
 
     private record Awaited(long settleCount, Promise<Void> applied) {}
+
+    /** See {@link ConsumerListener#ackedElsewhere}. */
+    public interface AckListener {
+        void accept(long firstTag, long firstOffset, int count);
+    }
 
     AdapterConsumer(AdapterSession session, Operations.SubscribeResult granted) {
         this.session = session;
@@ -75,6 +82,10 @@ public final class AdapterConsumer {
         if (active != null) {
             listener.accept(active);
         }
+    }
+
+    public void whenAckedElsewhere(AckListener listener) {
+        ackedElsewhere = listener;
     }
 
     void activeChanged(boolean value) {
@@ -120,6 +131,11 @@ public final class AdapterConsumer {
     /** See {@link ConsumerControl.AckTiming#isTimedOut}. */
     public boolean isTimedOut() {
         return control().map(core -> core.ackTiming().isTimedOut()).orElse(false);
+    }
+
+    /** See {@link ConsumerControl.AckTiming#hasEverTimedOut}. */
+    public boolean hasEverTimedOut() {
+        return control().map(core -> core.ackTiming().hasEverTimedOut()).orElse(false);
     }
 
     /** See {@link ConsumerControl.AckTiming#setBlocked}. */
@@ -184,6 +200,11 @@ public final class AdapterConsumer {
             session.atEndOfTurn(this::flushAcks);
         }
         lastAck = tag;
+    }
+
+    /** See {@link Operations#ackOffsets}. */
+    public Future<Void> ackOffsets(AckedOffsets acked) {
+        return session.requests.askOnce(core -> core.ackOffsets(handle, acked));
     }
 
     void flushAcks() {

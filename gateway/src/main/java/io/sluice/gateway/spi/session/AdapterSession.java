@@ -225,6 +225,11 @@ public final class AdapterSession {
         }
 
         @Override
+        public void ackedElsewhere(int handle, long firstTag, long firstOffset, int count) {
+            toConsumer(handle, consumer -> consumer.ackedElsewhere.accept(firstTag, firstOffset, count));
+        }
+
+        @Override
         public void activeChanged(int handle, boolean active) {
             toConsumer(handle, consumer -> consumer.activeChanged(active));
         }

@@ -71,6 +71,7 @@ final class CommandHandlers {
             case PUBLISH -> publisher.publish(command, area, firstOrdinal, acks);
             case SKIP_SEQUENCES -> publisher.skip(command);
             case SETTLE -> subscribers.settle(command);
+            case ACK_OFFSETS -> subscribers.ackOffsets(command);
             case RECEIVE -> pulls.receive(command);
             case SETTLE_RECEIPTS -> pulls.settle(command);
             case SUBSCRIBE -> subscribers.subscribe(command, this::nextEpoch);

@@ -9,6 +9,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.AckOffsetsCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.ReturnReason;
@@ -27,6 +28,7 @@ import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.topic.OffsetAcks;
 import io.sluice.queuegroups.machine.subscription.Subscriber;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import io.sluice.queuegroups.machine.subscription.TimedOutConsumers;
@@ -288,6 +290,31 @@ final class SubscriberCommands {
         }
         ClientKey client = ClientKey.of(command);
         context.emit(client, new Effect.Settled(client.sender(), settle.epoch(), subscriber.settledFrames(), acked));
+    }
+
+    /** Applies an ACK_OFFSETS, whose sender is not the consumer itself. */
+    void ackOffsets(CommandReader command) {
+        AckOffsetsCommand acks = AckOffsetsCommand.read(command.payload());
+        Subscriber subscriber = consumers.get(new ClientKey(command.origin(), acks.consumer()));
+        if (subscriber == null || subscriber.epoch() != acks.epoch()) {
+            context.fail(command, ErrorCode.NOT_FOUND, "the consumer has ended: ack again when it has reconnected");
+            return;
+        }
+        Queue queue = consumers.queue(subscriber);
+        NamedSubscriptions named = queue.namedSubscriptions();
+        if (named == null || !queue.definition().isStream()) {
+            context.fail(command, ErrorCode.CONFLICT, "the queue is no longer a stream, so it has no offsets to ack");
+            return;
+        }
+        OffsetAcks.Result result = named.topicSubscriptions().offsetAcks().apply(subscriber.subscriptionId(), acks);
+        consumers.touch(subscriber);
+        if (result.settledCount() > 0) {
+            context.emit(
+                    subscriber.client(),
+                    new Effect.Settled(
+                            acks.consumer(), acks.epoch(), subscriber.settledFrames(), result.settledCount()));
+        }
+        context.emit(ClientKey.of(command), new ShardEvent.Decided(command.sender(), result.problems()));
     }
 
     private void setTimeoutState(Subscriber subscriber, TimeoutState state) {

@@ -1,6 +1,10 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.DropReason;
+import io.sluice.queuegroups.api.MessageAlias;
+import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.queue.topic.PositionCounter;
@@ -10,6 +14,7 @@ import io.sluice.queuegroups.machine.queue.topic.TopicMaintenance;
 import io.sluice.queuegroups.machine.queue.topic.TopicMessageList;
 import io.sluice.queuegroups.machine.queue.topic.TopicMessageLists;
 import io.sluice.queuegroups.machine.queue.topic.TopicMessageLists.Routed;
+import io.sluice.queuegroups.machine.queue.topic.TopicParts;
 import io.sluice.queuegroups.machine.queue.topic.TopicSubscriptions;
 import io.sluice.queuegroups.machine.store.Run;
 import java.nio.ByteBuffer;
@@ -26,6 +31,7 @@ final class TopicIntake {
     /** For each list that gets a run, absent sessions may lose so many runs. So the drops keep up with publishes. */
     private static final int DROPS_PER_LIST = 16;
 
+    private final GroupContext context;
     private final QueueTotals totals;
     private final PositionCounter positions;
     private final TopicMessageLists lists;
@@ -36,13 +42,14 @@ final class TopicIntake {
     private final TopicMaintenance maintenance;
 
     TopicIntake(
-            QueueTotals totals,
+            TopicParts parts,
             PositionCounter positions,
             TopicMessageLists lists,
             TopicSubscriptions subscriptions,
             @Nullable RetainedMessages retainedMessages,
             TopicMaintenance maintenance) {
-        this.totals = totals;
+        this.context = parts.context();
+        this.totals = parts.topicTotals();
         this.positions = positions;
         this.lists = lists;
         this.subscriptions = subscriptions;
@@ -117,6 +124,20 @@ final class TopicIntake {
             list.publish(run, newRun.delayMs(), newRun.oversized());
             list.extras.indexTimes(run, entry, newRun.offset());
             subscriptions.wakeIdleSubscriptions(list);
+        }
+        if (totals.definition().isStream() && context.shard().has(FormatFeature.ACKS_BY_OFFSET)) {
+            noteAliases(run, entry, newRun.offset());
+        }
+    }
+
+    private void noteAliases(Run run, ByteBuffer entry, int firstAt) {
+        int at = firstAt;
+        for (int i = 0; i < run.count(); i++) {
+            long alias = MessageAlias.in(entry, at);
+            if (alias != 0) {
+                subscriptions.offsetAcks().arrived(alias, run.position() + i);
+            }
+            at += MessageFormat.sizeBytes(entry, at);
         }
     }
 }

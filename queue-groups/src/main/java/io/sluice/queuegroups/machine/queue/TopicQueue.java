@@ -21,6 +21,7 @@ import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.queue.topic.AckedRange;
 import io.sluice.queuegroups.machine.queue.topic.Compaction;
+import io.sluice.queuegroups.machine.queue.topic.OffsetAcks;
 import io.sluice.queuegroups.machine.queue.topic.PositionCounter;
 import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
 import io.sluice.queuegroups.machine.queue.topic.SoftDeletedSubscriptions;
@@ -118,12 +119,12 @@ public final class TopicQueue implements Queue {
         this.lists = new TopicMessageLists(new TopicMessageList.Shared(context, totals, positions, this::cursorsOf));
         this.overlap = new StreamOverlap(context.ledger(), lists, sharedRuns);
         DueTimes due = new DueTimes();
-        this.subscriptions =
-                new TopicSubscriptions(new TopicParts(context, totals, sharedRuns, deadLetters, cursors), lists, due);
+        TopicParts parts = new TopicParts(context, totals, sharedRuns, deadLetters, cursors);
+        this.subscriptions = new TopicSubscriptions(parts, lists, due);
         this.maintenance = new TopicMaintenance(context, lists, subscriptions, retainedMessages, due);
         this.softDeleted = new SoftDeletedSubscriptions(context, totals, lists, subscriptions, maintenance::trim);
         this.changeHandle = new ChangeTracker.TrackedItem(context, definition.queueId());
-        this.intake = new TopicIntake(totals, positions, lists, subscriptions, retainedMessages, maintenance);
+        this.intake = new TopicIntake(parts, positions, lists, subscriptions, retainedMessages, maintenance);
         this.sessions = retainedMessages == null
                 ? null
                 : new TopicSessions(context, lists, subscriptions, retainedMessages, positions, maintenance::trim);
@@ -547,6 +548,7 @@ public final class TopicQueue implements Queue {
         out.varint(positions.next());
         lists.write(out);
         subscriptions.write(out);
+        OffsetAcks.write(subscriptions, out);
         if (retainedMessages != null) {
             retainedMessages.table().write(out);
         }
@@ -568,6 +570,7 @@ public final class TopicQueue implements Queue {
         positions.restore(next);
         lists.read(in);
         subscriptions.read(in);
+        OffsetAcks.read(subscriptions, in);
         if (retainedMessages != null) {
             retainedMessages.read(in);
         }

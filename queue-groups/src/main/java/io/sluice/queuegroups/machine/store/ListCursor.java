@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * edit removed it. Skipped messages do not count as missed.
  */
 public final class ListCursor implements UnreadMessages {
+    /** In a list with gaps, statistics count the messages of only so many ranges of acks ahead. */
+    private static final int MAX_COUNTED_RANGES = 64;
+
     private final MessageList list;
     private final RunFinder finder;
     /** Receives each run that is taken, and acquires it in the storage before the list can release it. */
@@ -36,6 +39,9 @@ public final class ListCursor implements UnreadMessages {
 
     /** The missed messages that have been counted so far; {@link #missed()} adds those that were dropped since. */
     private long missed;
+
+    /** The positions after the cursor that are acked already, so that it skips them; null if there are none. */
+    private @Nullable PositionRanges acksAhead;
 
     private ListCursor(MessageList list, long sinceMs, long position, long passed, Consumer<Run> onTake) {
         this.list = list;
@@ -66,7 +72,7 @@ public final class ListCursor implements UnreadMessages {
 
     /**
      * Returns the next unread stable messages, or null. First moves the cursor up to the head of the list, and past
-     * messages that were published before {@link #sinceMs}.
+     * messages that were published before {@link #sinceMs} or are acked.
      */
     @Override
     public @Nullable Run loadNext() {
@@ -74,13 +80,90 @@ public final class ListCursor implements UnreadMessages {
             catchUp();
         }
         Run run = nextStable();
-        while (run != null && run.publishedMs() < sinceMs) {
-            advancePast(run);
+        while (run != null && (run.publishedMs() < sinceMs || unackedCountIn(run) == 0)) {
+            if (run.publishedMs() < sinceMs) {
+                advancePast(run);
+            } else {
+                passAcked(Math.max(position, run.position()));
+            }
             run = nextStable();
         }
-        return run == null || run.position() >= position
-                ? run
-                : run.part(readCountIn(run), run.count() - readCountIn(run));
+        return run == null ? null : run.part(readCountIn(run), unackedCountIn(run));
+    }
+
+    /** Returns how many unread messages of the run precede its first acked one. */
+    private int unackedCountIn(Run run) {
+        long start = Math.max(position, run.position());
+        return (int)
+                (Math.min(run.endPosition(), acksAhead == null ? Long.MAX_VALUE : acksAhead.firstFrom(start)) - start);
+    }
+
+    /** Moves past the acked positions that begin at this one, if any. No unread message may precede it. */
+    private void passAcked(long start) {
+        long end = acksAhead == null ? start : acksAhead.firstMissingFrom(start);
+        if (end > start) {
+            passedCount = list.addedCount() - list.countFrom(end);
+            moveTo(end);
+        }
+    }
+
+    /**
+     * Acks the unread messages from {@code start} to before {@code end}, and returns how many of them were not acked
+     * yet. In a list with gaps, that number can be too high if the range overlaps an earlier one.
+     */
+    public long ackAhead(long start, long end) {
+        long from = Math.max(start, Math.max(position, list.headPosition()));
+        long to = Math.min(end, list.end());
+        if (from >= to) {
+            return 0;
+        }
+        acksAhead = acksAhead == null ? new PositionRanges() : acksAhead;
+        long count = Math.min(acksAhead.add(from, to), list.countFrom(from) - list.countFrom(to));
+        // The cursor must not stay before acked messages, since it holds back the retention of a stream.
+        catchUp();
+        var unused = loadNext();
+        return count;
+    }
+
+    /** Returns whether {@link #ackAhead} would have to store a further range. */
+    public boolean needsRangeFor(long start, long end) {
+        return start > Math.max(position, list.headPosition())
+                && start < list.end()
+                && (acksAhead == null || !acksAhead.touches(start, end));
+    }
+
+    /** Returns the cursor's own set, which it changes and at last empties; null if it has no acks ahead. */
+    public @Nullable PositionRanges acksAhead() {
+        return acksAhead;
+    }
+
+    /** Gives a new cursor the acks ahead of its predecessor. */
+    public void restoreAcksAhead(@Nullable PositionRanges ranges) {
+        acksAhead = ranges;
+        forgetAcksBefore(position);
+    }
+
+    private void forgetAcksBefore(long end) {
+        if (acksAhead != null) {
+            acksAhead.removeBefore(end);
+            acksAhead = acksAhead.isEmpty() ? null : acksAhead;
+        }
+    }
+
+    /** Returns how many of its {@link #messages} are acked. The result is never too high. */
+    public long ackedAheadCount() {
+        long head = list.headPosition();
+        if (acksAhead == null || list.end() - head == list.messages()) {
+            return acksAhead == null ? 0 : acksAhead.countFrom(head);
+        }
+        long count = 0;
+        long start = acksAhead.firstFrom(head);
+        for (int i = 0; i < MAX_COUNTED_RANGES && start != Long.MAX_VALUE; i++) {
+            long end = acksAhead.firstMissingFrom(start);
+            count += list.countFrom(start) - list.countFrom(end);
+            start = acksAhead.firstFrom(end);
+        }
+        return count;
     }
 
     /**
@@ -107,6 +190,7 @@ public final class ListCursor implements UnreadMessages {
         passedCount =
                 position < list.headPosition() ? list.releasedCount() : Math.max(passedCount, list.releasedCount());
         moveTo(Math.max(position, list.headPosition()));
+        passAcked(position);
     }
 
     /** Recomputes how many messages the cursor has passed, after messages were inserted anywhere in the list. */
@@ -165,11 +249,13 @@ public final class ListCursor implements UnreadMessages {
     private void advancePast(Run run) {
         passedCount += run.endPosition() - Math.max(position, run.position());
         moveTo(run.endPosition());
+        passAcked(position);
     }
 
     private void moveTo(long to) {
         list.moveCursor(position, to);
         position = to;
+        forgetAcksBefore(to);
     }
 
     /** Returns the number of unread messages, including unstable ones and those that the cursor will skip. */
@@ -204,7 +290,7 @@ public final class ListCursor implements UnreadMessages {
      */
     @Override
     public long skipAll() {
-        long skipped = messages();
+        long skipped = messages() - ackedAheadCount();
         missed = missed();
         passedCount = list.addedCount();
         moveTo(list.end());
@@ -214,9 +300,10 @@ public final class ListCursor implements UnreadMessages {
     /**
      * Moves the cursor to a position, which must not be after the end. If the position is before the head, the cursor
      * moves to the head, and counts the positions in between as missed. From then on, the cursor skips no message
-     * because of its publishing time.
+     * because of its publishing time or an earlier ack.
      */
     public void seek(long to) {
+        forgetAcksBefore(Long.MAX_VALUE);
         long target = Math.max(to, list.headPosition());
         missed = missed() + target - to;
         passedCount = list.addedCount() - list.countFrom(target);

@@ -23,6 +23,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.LaneSource;
 import io.sluice.queuegroups.machine.store.MessageSource;
+import io.sluice.queuegroups.machine.store.PositionRanges;
 import io.sluice.queuegroups.machine.store.PositionSet;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -291,6 +292,11 @@ public final class Subscription {
         }
         consumers.onSettled(subscriber);
         return count;
+    }
+
+    /** Acks the checked-out and waiting messages at those positions, and returns their number. */
+    public long ackPositions(PositionRanges positions) {
+        return new PositionAcks(this, context, totals, checkedOut).ack(positions);
     }
 
     /** See {@link ReturnedMessages#deadLetterCapacity}. */

@@ -46,6 +46,7 @@ record HeapDemand(
             case DECLARE, CHANGE_ROUTING -> HeapUse.QUEUES;
             case SUBSCRIBE, COPY_SUBSCRIPTION, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT -> HeapUse.SUBSCRIPTIONS;
             case OPEN_PRODUCER, PUBLISH, SKIP_SEQUENCES -> HeapUse.PRODUCERS;
+            case ACK_OFFSETS -> HeapUse.BACKLOG;
             default -> null;
         };
     }
@@ -55,6 +56,7 @@ record HeapDemand(
         long parsedBytes = THING_BYTES + BYTES_FOR_TEXT_BYTE * headBytes;
         return switch (command.type()) {
             case PUBLISH, SKIP_SEQUENCES -> continuing(0);
+            case ACK_OFFSETS -> continuing(BYTES_FOR_TEXT_BYTE * headBytes);
             case OPEN_PRODUCER -> continuing(SMALL_THING_BYTES + headBytes);
             case TRANSACT ->
                 continuing(stepBytes(

@@ -348,6 +348,15 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(new GatewaySilentCommand(65_535, 1, true));
     }
 
+    private static Payload ackingOffsets() {
+        return new AckOffsetsCommand(1, 2, true, List.of(new AckOffsetsCommand.Range(3, 4)), List.of(5L));
+    }
+
+    @Test
+    void theCommandThatAcksByOffsetReadsWhatItWrites() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(ackingOffsets());
+    }
+
     private static Payload settingFloors() {
         return new SetFloorsCommand(1, true, List.of(new SetFloorsCommand.Item(2, new GroupFloor(3, "g"))));
     }
@@ -483,7 +492,7 @@ class CommandLayoutsTest {
                         ofAddedPartitions(),
                         Stream.<Payload>of(new LimitAbsentSessionsCommand(1, 2)),
                         ofLinks(),
-                        Stream.of(settingFloors(), new EvictAckedCommand(1, 2)),
+                        Stream.of(settingFloors(), ackingOffsets(), new EvictAckedCommand(1, 2)),
                         ofModes(),
                         Stream.of(evicting()),
                         ofDeferredMessages(),

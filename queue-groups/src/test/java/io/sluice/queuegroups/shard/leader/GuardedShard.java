@@ -15,6 +15,7 @@ import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.api.command.AckOffsetsCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
@@ -152,6 +153,10 @@ final class GuardedShard {
                     || effect instanceof ShardEvent.Transacted step
                             && step.outcome().status() != StepOutcome.Status.DONE) {
                 refusal = effect.toString();
+            } else if (effect instanceof ShardEvent.Decided acked
+                    && command.type() == CommandType.ACK_OFFSETS
+                    && acked.response() != 0) {
+                refusal = acked.response() == AckOffsetsCommand.Problem.NO_HEAP.bit() ? "no heap" : effect.toString();
             }
         }
     }

@@ -28,7 +28,9 @@ import io.sluice.protocol.Stamp;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.MessageAlias;
 import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.command.AckOffsetsCommand;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.ChangeSessionStateCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
@@ -58,6 +60,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** For each type of command, the ways in which it makes the state grow most. */
@@ -96,6 +99,7 @@ final class LargestCommands {
                         routing(),
                         producers(),
                         subscriptions(),
+                        acks(),
                         sessionStates(),
                         transactions(),
                         betweenShards())
@@ -249,6 +253,18 @@ final class LargestCommands {
                         .afterEach((shard, i) ->
                                 shard.define(i, Map.of("form", "topic", "subscriptions", Map.of("s", "#"))))
                         .withoutRoom());
+    }
+
+    /** The consumer has the sender number 2, and the epoch that follows the producer's. */
+    private static Stream<Growth> acks() {
+        Consumer<GuardedShard> subscribe =
+                shard -> shard.send(2, new SubscribeCommand(STREAM, 0, 1, durable(0), "key"));
+        IntFunction<List<Long>> aliases = i -> LongStream.range(100L * i, 100L * i + 100)
+                .map(serial -> MessageAlias.of(2_000_000, serial))
+                .boxed()
+                .toList();
+        return Stream.of(sending("early acks", i -> new AckOffsetsCommand(2, 2, false, List.of(), aliases.apply(i)))
+                .after(subscribe));
     }
 
     private static Stream<Growth> sessionStates() {

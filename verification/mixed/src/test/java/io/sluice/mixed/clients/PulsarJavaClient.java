@@ -20,12 +20,14 @@ import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.ConsumerBuilder;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.MessageRouter;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Reader;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
+import org.apache.pulsar.client.api.SubscriptionMode;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.TopicMetadata;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
@@ -168,6 +170,39 @@ public final class PulsarJavaClient implements Client {
         TypedMessageBuilder<byte[]> builder =
                 producer.newMessage().key(message.key).value(message.body.getBytes(UTF_8));
         return (message.afterMs > 0 ? builder.deliverAfter(message.afterMs, MILLISECONDS) : builder).sendAsync();
+    }
+
+    /** What became of {@link #sendAndAck}. */
+    public record SentAndAcked(boolean confirmed, boolean acked) {}
+
+    /**
+     * Sends a message, and acks the id of its receipt in a subscription of its own that is not durable. The other
+     * subscriptions must still get the message.
+     */
+    public SentAndAcked sendAndAck(Target target, Outgoing message) throws Exception {
+        try (Producer<byte[]> producer = exists(target) ? producer(target, CompressionType.NONE) : null) {
+            MessageId id = producer == null
+                    ? null
+                    : send(producer, message).exceptionally(failure -> null).get(TIMEOUT_MS, MILLISECONDS);
+            return new SentAndAcked(id != null, id != null && ackById(target, (MessageIdAdv) id));
+        }
+    }
+
+    private boolean ackById(Target target, MessageIdAdv id) throws InterruptedException {
+        String partition = id.getPartitionIndex() < 0 ? "" : "-partition-" + id.getPartitionIndex();
+        try (Consumer<byte[]> brief = client.newConsumer()
+                .topic(topic(target) + partition)
+                .subscriptionName("brief")
+                .subscriptionMode(SubscriptionMode.NonDurable)
+                .receiverQueueSize(0)
+                .isAckReceiptEnabled(true)
+                .subscribeAsync()
+                .get(TIMEOUT_MS, MILLISECONDS)) {
+            brief.acknowledgeAsync(id).get(TIMEOUT_MS, MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException | PulsarClientException refused) {
+            return false;
+        }
     }
 
     /** Call it before {@link #subscribe}. Only Exclusive and Failover subscriptions take cumulative acks. */

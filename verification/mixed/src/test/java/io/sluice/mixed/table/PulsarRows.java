@@ -36,6 +36,7 @@ final class PulsarRows {
         return List.of(
                 row("pulsarBatch", 6, Effect.TRAFFIC, PulsarRows::batch, PulsarRows::sendBatch),
                 row("pulsarDelay", 4, Effect.TRAFFIC, delay, PulsarRows::sendDelayed),
+                row("pulsarAckDelayed", 2, Effect.TRAFFIC, delay, PulsarRows::ackDelayed),
                 row("pulsarRead", 3, Effect.CLIENTS, NONE, PulsarRows::read),
                 row("pulsarSeek", 2, Effect.CHANGE, change, PulsarRows::changeSubscription),
                 row("pulsarUnsubscribe", 2, Effect.CHANGE, change, PulsarRows::changeSubscription),
@@ -117,6 +118,17 @@ final class PulsarRows {
             judge.deferrals().storedWithoutId(deferred);
         }
         return used(judge, operation, "publish", Result.doneIf(confirmed));
+    }
+
+    private static Result ackDelayed(PulsarJavaClient client, Judge judge, Operation operation) throws Exception {
+        DeferralRule.Deferred deferred = judge.deferrals().write(operation);
+        Outgoing message = new Outgoing("key" + operation.node(), deferred.body, operation.number("afterMs"));
+        PulsarJavaClient.SentAndAcked outcome = client.sendAndAck(deferred.queue, message);
+        if (outcome.confirmed()) {
+            judge.deferrals().storedWithoutId(deferred);
+        }
+        used(judge, operation, "publish", Result.doneIf(outcome.confirmed()));
+        return used(judge, operation, "consume", Result.doneIf(outcome.acked()));
     }
 
     private static Result read(PulsarJavaClient client, Judge judge, Operation operation) throws Exception {

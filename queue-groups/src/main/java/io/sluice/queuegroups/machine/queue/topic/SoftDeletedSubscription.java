@@ -10,6 +10,7 @@ import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.ListCursor;
 import io.sluice.queuegroups.machine.store.LocationVisit;
 import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.PositionRanges;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunCodec;
 import io.sluice.queuegroups.machine.store.RunDeque;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deleted subscription that can be undeleted: its settings, its cursor's position, and its unacked, unread and
@@ -65,7 +67,12 @@ final class SoftDeletedSubscription {
      * @param missedCount the messages that were dropped or expired before it consumed them
      * @param leftCount the other messages that have left it
      */
-    record SavedCursor(long position, long sinceMs, long missedCount, long leftCount) {}
+    record SavedCursor(
+            long position,
+            long sinceMs,
+            long missedCount,
+            long leftCount,
+            @Nullable PositionRanges acksAhead) {}
 
     /** The three kinds of saved messages. */
     private record Messages(RunDeque unread, RunDeque delayed, List<WaitingRun> requeued) {}
@@ -94,7 +101,8 @@ final class SoftDeletedSubscription {
                 Math.max(listCursor.position(), from.list.ready.headPosition()),
                 listCursor.sinceMs(),
                 stats.missed(),
-                Math.max(0, stats.out() - stats.missed()));
+                Math.max(0, stats.out() - stats.missed()),
+                listCursor.acksAhead());
         Messages messages = new Messages(
                 from.list.retains() ? new RunDeque() : listCursor.takeUnread(),
                 new RunDeque(),
@@ -120,7 +128,8 @@ final class SoftDeletedSubscription {
 
     /** Returns the heap that the soft-deleted subscription would take without its messages. */
     static long fixedHeapBytes(TopicSubscription from) {
-        return HEAP_BYTES + 2 * from.match().storedHeapBytes();
+        PositionRanges acksAhead = from.listCursor().acksAhead();
+        return HEAP_BYTES + 2 * from.match().storedHeapBytes() + (acksAhead == null ? 0 : acksAhead.heapBytes());
     }
 
     long bytes() {
@@ -179,6 +188,9 @@ final class SoftDeletedSubscription {
         out.i64(cursor.sinceMs);
         out.varint(cursor.missedCount);
         out.varint(cursor.leftCount);
+        if (out.has(FormatFeature.ACKS_BY_OFFSET)) {
+            (cursor.acksAhead == null ? new PositionRanges() : cursor.acksAhead).write(out);
+        }
         unread.write(out);
         delayed.write(out);
         out.varint(requeued.size());
@@ -195,7 +207,7 @@ final class SoftDeletedSubscription {
                 in.string(),
                 ListMatch.read(in),
                 SubscriptionMode.values()[in.has(FormatFeature.SUBSCRIPTION_MODES) ? in.u8() : 0]);
-        SavedCursor savedCursor = new SavedCursor(in.varint(), in.i64(), in.varint(), in.varint());
+        SavedCursor savedCursor = new SavedCursor(in.varint(), in.i64(), in.varint(), in.varint(), readAcksAhead(in));
         Messages messages = new Messages(RunDeque.read(in, ledger.pages()), RunDeque.read(in), new ArrayList<>());
         RunCodec codec = new RunCodec();
         for (int left = in.count(); left > 0; left--) {
@@ -205,5 +217,10 @@ final class SoftDeletedSubscription {
                 new SoftDeletedSubscription(deletionId, settings, savedCursor, messages, in.varint());
         softDeleted.forEachRun(LocationVisit.OF_MESSAGES, ledger::acquire);
         return softDeleted;
+    }
+
+    private static @Nullable PositionRanges readAcksAhead(StateReader in) {
+        PositionRanges ranges = in.has(FormatFeature.ACKS_BY_OFFSET) ? PositionRanges.read(in) : null;
+        return ranges == null || ranges.isEmpty() ? null : ranges;
     }
 }

@@ -227,6 +227,10 @@ public final class SoftDeletedSubscriptions {
         // Only a stream's offsets reveal how many messages were removed while the subscription was deleted.
         long missed = list.retains() ? Math.max(0, list.ready.headPosition() - savedCursor.position()) : 0;
         restored.listCursor().resume(savedCursor.position(), savedCursor.sinceMs(), savedCursor.missedCount() + missed);
+        if (savedCursor.acksAhead() != null) {
+            restored.listCursor().restoreAcksAhead(savedCursor.acksAhead());
+            subscriptions.offsetAcks().track(restored);
+        }
         softDeleted.requeued.forEach(waiting -> transferRun(restored, waiting));
         long othersSinceMs = oldestCursorSinceMs(others, softDeleted.settings.listMatch());
         for (Run run : delayed) {

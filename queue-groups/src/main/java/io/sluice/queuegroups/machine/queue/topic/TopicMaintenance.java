@@ -100,6 +100,9 @@ public final class TopicMaintenance {
      */
     public void tick(WorkBudget budget) {
         subscriptions.expire(budget, this::trim);
+        if (subscriptions.offsetAcks != null) {
+            subscriptions.offsetAcks.tick();
+        }
         if (retainedMessages != null) {
             retainedMessages.tick(budget);
         }
@@ -128,7 +131,8 @@ public final class TopicMaintenance {
      * idle clock; see {@link TopicSubscriptions#nextExpiryMs}.
      */
     public long nextDueMs() {
-        long dueMs = due.nextMs();
+        OffsetAcks acks = subscriptions.offsetAcks;
+        long dueMs = acks == null ? due.nextMs() : Math.min(due.nextMs(), acks.nextDueMs());
         return retainedMessages == null ? dueMs : Math.min(dueMs, retainedMessages.nextDueMs());
     }
 

@@ -384,7 +384,7 @@ public final class TopicSubscription implements RedriveTarget {
         return parts.context().shard().has(FormatFeature.SUBSCRIPTION_LEFT_COUNT);
     }
 
-    private void countLeft(long count) {
+    void countLeft(long count) {
         leftCount += tracksLeftCount() ? count : 0;
     }
 
@@ -417,12 +417,14 @@ public final class TopicSubscription implements RedriveTarget {
 
     /** Replaces the cursor by one at a position of another list. The caller must trim the former list. */
     void continueIn(TopicMessageList other, long position, long missed) {
-        long sinceMs = listCursor.sinceMs();
-        listCursor.close();
+        ListCursor former = listCursor;
+        long sinceMs = former.sinceMs();
+        former.close();
         list = other;
         listCursor =
                 new ListCursor(other.ready, sinceMs, run -> activate().totals.addStored(run));
         listCursor.resume(position, sinceMs, missed);
+        listCursor.restoreAcksAhead(former.acksAhead());
         if (active != null) {
             active.consumers.readFrom(unread(), null);
         }
@@ -547,7 +549,7 @@ public final class TopicSubscription implements RedriveTarget {
         if (active != null) {
             active.consumers.releaseAllMessages();
         }
-        long unreadCount = listCursor.messages();
+        long unreadCount = listCursor.messages() - listCursor.ackedAheadCount();
         listCursor.seek(StreamOffsets.offset(list.ready, to, parts.context().shard()));
         countLeft(Math.max(0, unreadCount - listCursor.messages()));
     }

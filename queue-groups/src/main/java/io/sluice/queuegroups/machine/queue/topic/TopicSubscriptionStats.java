@@ -14,6 +14,8 @@ final class TopicSubscriptionStats {
         TopicSubscriptionState state = subscription.state();
         UnreadMessages unread = subscription.unread();
         long oldestMs = Math.min(unread.oldestMs(), consumers == null ? Run.NEVER : consumers.oldestPublishedMs());
+        long ackedCount = subscription.listCursor().ackedAheadCount();
+        long ackedBytes = ackedCount == 0 ? 0 : (long) ((double) unread.bytes() * ackedCount / unread.messages());
         return new SubscriptionStats(
                 subscription.name,
                 subscription.match().filter(),
@@ -21,8 +23,10 @@ final class TopicSubscriptionStats {
                 state.paused(),
                 consumers == null ? 0 : consumers.consumerCount(),
                 unread.messages()
+                        - ackedCount
                         + (consumers == null ? 0 : consumers.redeliveries().messages()),
                 unread.bytes()
+                        - ackedBytes
                         + (consumers == null ? 0 : consumers.redeliveries().bytes()),
                 oldestMs == Run.NEVER ? 0 : parts.context().nowMs() - oldestMs,
                 consumers == null ? 0 : consumers.unacked(),
@@ -34,7 +38,7 @@ final class TopicSubscriptionStats {
     }
 
     /** Returns the lowest offset of a stream that the subscription has not read or not settled. */
-    private static long lowestUnackedOffset(TopicSubscription subscription) {
+    static long lowestUnackedOffset(TopicSubscription subscription) {
         long[] lowest = {Math.max(subscription.listCursor().position(), subscription.list.ready.headPosition())};
         if (!subscription.isDormant()) {
             subscription.subscription().forEachRun(run -> lowest[0] = Math.min(lowest[0], run.position()));

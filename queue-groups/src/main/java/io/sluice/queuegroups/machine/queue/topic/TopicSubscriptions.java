@@ -70,6 +70,10 @@ public final class TopicSubscriptions {
 
     private long dormantHeapBytes;
 
+    /** Null until the first call of {@link #offsetAcks()}, so that most topics need no heap for it. */
+    @Nullable
+    OffsetAcks offsetAcks;
+
     /**
      * Creates an instance without subscriptions.
      *
@@ -102,7 +106,7 @@ public final class TopicSubscriptions {
         for (TopicSubscription each : active()) {
             sum = sum.plus(each.subscription().heap());
         }
-        return sum;
+        return offsetAcks == null ? sum : sum.plus(StateHeap.ofBacklog(offsetAcks.heapBytes()));
     }
 
     /** Returns the subscriptions that are not dormant, ordered by id. */
@@ -122,6 +126,11 @@ public final class TopicSubscriptions {
     /** Returns a new object at each call, so that a topic needs no heap for it. */
     public RetentionFloors floors() {
         return new RetentionFloors(this, lists, dueTimes);
+    }
+
+    public OffsetAcks offsetAcks() {
+        offsetAcks = offsetAcks == null ? new OffsetAcks(parts.context(), this, lists) : offsetAcks;
+        return offsetAcks;
     }
 
     public DefaultExpiry defaultExpiry() {
@@ -420,6 +429,9 @@ public final class TopicSubscriptions {
     public void remove(TopicSubscription subscription) {
         subscription.close();
         floors().release(subscription);
+        if (offsetAcks != null) {
+            offsetAcks.removed(subscription);
+        }
         expiries.set(subscription.id(), DueTimes.NEVER);
         dueTimes.set(subscription.id(), DueTimes.NEVER);
         byId.remove(subscription.id());
@@ -465,6 +477,9 @@ public final class TopicSubscriptions {
      */
     public void afterDispatch(TopicSubscription subscription) {
         floors().update(subscription);
+        if (offsetAcks != null) {
+            offsetAcks.afterDispatch(subscription);
+        }
         if (subscription.beginExpiry()) {
             scheduleExpiry(subscription);
         }
