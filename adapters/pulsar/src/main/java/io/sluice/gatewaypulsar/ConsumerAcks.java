@@ -29,7 +29,7 @@ final class ConsumerAcks {
     private final Unacked unacked;
     private final Set<Future<Void>> pending = new LinkedHashSet<>(0);
 
-    /** Whether the consumer has had messages as a standby. The shard may have taken those back. */
+    /** Whether the consumer stands by, or may still have messages from that time, which the shard can take back. */
     private boolean wasDemoted;
 
     ConsumerAcks(PulsarLink link, Topic topic, AdapterConsumer source, Unacked unacked) {
@@ -39,8 +39,8 @@ final class ConsumerAcks {
         this.unacked = unacked;
     }
 
-    void demoted() {
-        wasDemoted |= unacked.count() > 0;
+    void roleChanged(boolean active) {
+        wasDemoted = !active || (wasDemoted && unacked.count() > 0);
     }
 
     /** The shard ignores the ack of a tag whose message it has taken back, and does not say so. */

@@ -83,8 +83,8 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
                 if (!ended) {
                     link.send(Reply.active(request.consumerId(), active));
                     roleCount++;
+                    acks.roleChanged(active);
                     if (!active) {
-                        acks.demoted();
                         watchHandover(roleCount, unacked.count());
                     }
                 }

@@ -158,6 +158,8 @@ class WireTest {
         EventBatch sent = new EventBatch(
                 ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(resumed, new ShardEvent.AckOverdue(1, 2, 3, 4)));
         assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+        sent = new EventBatch(ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(new ShardEvent.AckedElsewhere(1, 2, 3, 4, 5)));
+        assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
     }
 
     @Test
@@ -305,9 +307,6 @@ class WireTest {
         var item = new DeferredPage.Item(1, "q", 2, 3, 4, true, 5, ByteBuffer.wrap(new byte[] {6, 7}));
         EventBatch decided = new EventBatch(ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(new ShardEvent.Decided(1, 2)));
         assertThat(roundTrip(new EventWire(), decided)).isEqualTo(decided);
-        var acked =
-                new EventBatch(ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(new ShardEvent.AckedElsewhere(1, 2, 3, 4, 5)));
-        assertThat(roundTrip(new EventWire(), acked)).isEqualTo(acked);
         DeferredPage page = new DeferredPage(List.of(item), cursor);
         assertThat(roundTrip(registered("sluice.deferred-page"), page)).isEqualTo(page);
     }

@@ -27,6 +27,8 @@ final class SameAsPulsarIT {
             new Difference("a reader after the third receipt of a batch", "[d]", "[c, d]", "batches are split"),
             new Difference("a reader's seek to that receipt", "[d]", "[c, d]", "batches are split"),
             new Difference("a consumer's seek to that receipt", "[d]", "[b, c, d]", "Java's SEEK names only the batch"),
+            new Difference("left after an ack of a receipt as it is", "[]", "[b, c, d]", "Java's ACK names the batch"),
+            new Difference("an ack of an id beyond the end", "accepted", "NotAllowedException", "it has no effect"),
             new Difference("the redelivery count after that", "4", "3", "a request for all covers unseen messages"),
             new Difference("the first schema's version is 0", "true", "false", "a version is a hash"),
             new Difference(

@@ -271,6 +271,7 @@ final class Scenes {
                         scene(purged(dice.target().queue()), byApp("pulsarOpenProducer"))),
                 byApp("pulsarBatch").with("count", 6),
                 byApp("pulsarDelay"),
+                byApp("pulsarAckDelayed"),
                 consume.with("slot", 0),
                 consume.with("slot", 1),
                 backlog(4),
