@@ -51,6 +51,19 @@ class ConsumerGroupCommandTest {
     }
 
     @Test
+    void aResetShowsEachPartitionAndSaysWhetherItWasMade() throws IOException {
+        String moves = """
+            "warnings": ["stop them"], "consequences": [{"what": "skips 7", "drops": true, "wayBack": "reset"}],
+            "partitions": [{"topic": "t", "partition": 0, "oldOffset": 3, "offset": 10, "endOffset": 10, "lag": 0},
+              {"topic": "t", "partition": 1, "offset": 2, "endOffset": 6, "lag": 4}]}
+            """;
+        assertThat(run("{\"dryRun\": true," + moves, 0, "reset a --to latest --dry-run"))
+                .contains("t 0 3 10 10 0", "t 1 - 2 6 4", "! skips 7", "warning: stop them", "nothing was changed");
+        assertThat(run("{" + moves, 0, "reset a --to latest")).contains("the offsets are reset");
+        assertThat(run("{" + moves, 0, "reset a --to latest --json")).hasLineCount(1);
+    }
+
+    @Test
     void failsForAnUnknownGroup() throws IOException {
         assertThat(run("{\"consumerGroups\": []}", 1, "get a")).contains("no consumer group 'a'");
     }

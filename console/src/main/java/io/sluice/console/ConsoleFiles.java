@@ -88,6 +88,7 @@ public final class ConsoleFiles {
             "pages/sessions.js",
             "pages/sharing.js",
             "pages/consumer-groups.js",
+            "pages/offset-reset.js",
             "pages/transactions.js",
             "pages/sign-on.js",
             "pages/subscriptions.js",

@@ -394,6 +394,8 @@ public enum FormatFeature {
      * by which it can be acked before it has an offset.
      */
     ACKS_BY_OFFSET(7),
+    /** The admin API resets the offsets of a consumer group. */
+    OFFSET_RESETS(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */
     CONSOLIDATED_LANES(7),
     /**

@@ -1631,7 +1631,7 @@ paths:
     get:
       operationId: listConsumerGroups
       x-permission: tenant
-      summary: List Kafka consumer groups with their lag, by id, a page at a time
+      summary: List Kafka and RocketMQ consumer groups with their lag, by id, a page at a time
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
@@ -1641,6 +1641,30 @@ paths:
       responses:
         "200":
           $ref: "#/components/responses/ConsumerGroupPage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/consumer-groups/reset:
+    post:
+      operationId: resetOffsets
+      x-permission: tenant
+      summary: Reset the offsets of a Kafka or RocketMQ consumer group; needs format version 7
+      description: An API key must be allowed to manage each topic. The response is 409 while the group has members.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/KeepMessages"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/OffsetReset"
+      responses:
+        "200":
+          $ref: "#/components/responses/OffsetsMoved"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/transactions:
@@ -3806,6 +3830,12 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/ConsumerGroupPage"
+    OffsetsMoved:
+      description: The new offsets. With `dryRun`, they are not stored.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/OffsetsMoved"
     TransactionPage:
       description: One page.
       content:
@@ -7894,6 +7924,103 @@ components:
           $ref: "#/components/schemas/Consequences"
         aborted:
           type: boolean
+    OffsetReset:
+      type: object
+      required: [id, to]
+      additionalProperties: false
+      properties:
+        id:
+          description: The id of the consumer group. For RocketMQ, it is `%ROCKETMQ%` and the group's name.
+          type: string
+          minLength: 1
+          maxLength: 8000
+        to:
+          description: >-
+            One of `earliest`, `latest`, a time such as `2026-01-31T08:00:00Z`, or an offset in one partition.
+          type: string
+          minLength: 1
+          maxLength: 64
+        topic:
+          description: >-
+            The only topic to reset. Without it, all topics are reset in which the consumer group has an offset, except
+            for its retry topic of RocketMQ.
+          type: string
+          minLength: 1
+          maxLength: 255
+        partition:
+          description: The only partition of `topic` to reset.
+          type: integer
+          format: int32
+          minimum: 0
+          maximum: 255
+        create:
+          description: Create the consumer group if it does not exist.
+          type: boolean
+    OffsetsMoved:
+      type: object
+      additionalProperties: true
+      required: [id, to, created, lag, partitions]
+      properties:
+        id:
+          type: string
+        to:
+          type: string
+        created:
+          description: Whether the consumer group is new.
+          type: boolean
+        lag:
+          description: The sum over `partitions`.
+          type: integer
+          format: int64
+        partitions:
+          type: array
+          items:
+            $ref: "#/components/schemas/OffsetMove"
+        consequences:
+          $ref: "#/components/schemas/Consequences"
+        warnings:
+          $ref: "#/components/schemas/Warnings"
+        dryRun:
+          const: true
+        drops:
+          description: As in `Preview`, like `needsForce` and `changes`.
+          type: boolean
+        needsForce:
+          type: boolean
+        changes:
+          type: array
+          items:
+            $ref: "#/components/schemas/Change"
+    OffsetMove:
+      description: The reset of one partition. Offsets count from 0, as in Kafka and RocketMQ.
+      type: object
+      additionalProperties: true
+      required: [topic, queue, partition, offset, endOffset, lag]
+      properties:
+        topic:
+          type: string
+        queue:
+          description: The name of the topic's stream.
+          type: string
+        partition:
+          type: integer
+          format: int64
+        oldOffset:
+          description: Missing if the consumer group had no offset in the partition.
+          type: integer
+          format: int64
+        offset:
+          description: The offset of the next record that the consumer group reads.
+          type: integer
+          format: int64
+        endOffset:
+          description: The offset of the next record to be written.
+          type: integer
+          format: int64
+        lag:
+          description: The lag after the reset.
+          type: integer
+          format: int64
     LagFigures:
       description: >-
         The statistics cover the partitions with a committed offset, and are missing if there is no such partition.

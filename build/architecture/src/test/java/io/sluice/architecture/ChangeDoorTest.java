@@ -59,6 +59,7 @@ final class ChangeDoorTest {
             "ROUTING",
             "STATS",
             "STREAM_PRODUCERS",
+            "STREAMS",
             "SUBSCRIPTIONS",
             "SUBSCRIPTION_SURVEY",
             "MATCH_SURVEY",
@@ -69,7 +70,7 @@ final class ChangeDoorTest {
 
     /** They put their calls into a {@code ChangeOrder}. */
     private static final Set<String> MAKERS_OF_ORDERS =
-            Set.of("ShardChanges", "RoutingChanges", "ExpiryChanges", "Redrives", "DeferredDecisions");
+            Set.of("ShardChanges", "RoutingChanges", "ExpiryChanges", "Redrives", "DeferredDecisions", "OffsetReset");
 
     /** They bring to shards what the control log has decided, or forget figures that it has stored. */
     private static final Set<String> FOLLOWERS_OF_THE_LOG =

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.TenantItem;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Printer;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sluice consumer-group}. */
-@Command(name = "consumer-group", description = "Show Kafka consumer groups, their lag and their members.")
+@Command(name = "consumer-group", description = "Show Kafka and RocketMQ consumer groups, and reset their offsets.")
 public final class ConsumerGroupCommand extends CommandGroup {
     private static final String FIELD = "consumerGroups";
     private static final String HOME = "queue group of the topics (default: kafka)";
@@ -49,6 +50,43 @@ public final class ConsumerGroupCommand extends CommandGroup {
             TableColumn.of("HOST", "host"),
             TableColumn.of("PROTOCOL", "groupProtocol"),
             new TableColumn("PARTITIONS", ConsumerGroupCommand::partitionsOf));
+    private static final List<TableColumn> MOVES = List.of(
+            TableColumn.of("TOPIC", "topic"),
+            TableColumn.of("PARTITION", "partition"),
+            TableColumn.of("OLD", "oldOffset"),
+            TableColumn.of("NEW", "offset"),
+            TableColumn.of("END", "endOffset"),
+            TableColumn.of("LAG", "lag"));
+
+    /** The options that say which offsets a reset changes, and to what. */
+    static final class ResetOptions {
+        @Option(
+                names = "--to",
+                required = true,
+                paramLabel = "PLACE",
+                description = "earliest, latest, a time such as 2026-01-31T08:00:00Z, or an offset in one partition")
+        private String to = "";
+
+        @Option(names = "--topic", description = "the only topic to reset (default: all that have an offset)")
+        private @Nullable String topic;
+
+        @Option(names = "--partition", paramLabel = "NUMBER", description = "the only partition of --topic to reset")
+        private @Nullable Integer partition;
+
+        @Option(names = "--create", description = "create the consumer group if it does not exist")
+        private boolean create;
+
+        ObjectNode body(String id) {
+            ObjectNode body = AdminApi.JSON.createObjectNode().put("id", id).put("to", to);
+            if (topic != null) {
+                body.put("topic", topic);
+            }
+            if (partition != null) {
+                body.put("partition", partition);
+            }
+            return body.put("create", create);
+        }
+    }
 
     @Command(description = "List the consumer groups, including groups without members.")
     void list(
@@ -84,6 +122,26 @@ public final class ConsumerGroupCommand extends CommandGroup {
         printer.rows(group, rows, PARTITIONS);
         if (group.path("memberDetails") instanceof ArrayNode members && !members.isEmpty()) {
             printer.appendTable("State: " + group.path("state").asText(), members, MEMBERS);
+        }
+    }
+
+    @Command(
+            description =
+                    "Reset the offsets of a consumer group, to read messages again or to skip them. Stop its consumers first.")
+    void reset(
+            @Mixin AdminOptions admin,
+            @Option(names = "--group", paramLabel = "GROUP", defaultValue = "kafka", description = HOME) String home,
+            @Parameters(index = "0..1", arity = "1..2", paramLabel = "[TENANT] ID", hideParamSyntax = true)
+                    List<String> words,
+            @Mixin ResetOptions reset,
+            @Mixin DropOptions drop) {
+        TenantItem item = admin.item(words);
+        JsonNode answer = admin.api().post(drop.addTo(path(item.tenant(), home) + "/reset"), reset.body(item.name()));
+        admin.printer().rows(answer, answer.withArrayProperty("partitions"), MOVES);
+        if (!admin.printsJson()) {
+            Printer.consequences(answer).forEach(admin::say);
+            answer.path("warnings").forEach(each -> admin.say("warning: " + Printer.plain(each.asText())));
+            admin.say(answer.path("dryRun").asBoolean() ? "dry run: nothing was changed" : "the offsets are reset");
         }
     }
 

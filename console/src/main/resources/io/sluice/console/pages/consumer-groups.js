@@ -1,4 +1,4 @@
-// Kafka's consumer groups in one of a tenant's queue groups: their lag, and their members.
+// The consumer groups of Kafka and RocketMQ in one of a tenant's queue groups: their lag, and their members.
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
@@ -7,6 +7,7 @@ import { count, several, time } from "../format.js";
 import { activityCell, byActivity, chosenActivity, filters, MAX_ROWS, omitted, rankedTable } from "../ranked.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
+import { resetForm } from "./offset-reset.js";
 
 /**
  * @typedef {{lag?: number, missed?: number, committed?: string}} Figures
@@ -100,6 +101,7 @@ function oneGroup(place, id) {
         <div><dt>Protocol</dt><dd>${found.groupProtocol ?? "classic"}</dd></div>
         <div><dt>Assignor</dt><dd><bdi class="name">${found.assignor ?? "–"}</bdi></dd></div>
       </dl>
+      ${resetForm(place.path, found)}
       <h2>Members</h2> ${members(found)} <h2>Partitions</h2> ${partitions(place, found)}`
     : html`<p class="empty">There is no such consumer group.</p>`);
   return html`<div class="title"><h2><a href="#${withQuery(place.page, { group: place.group })}">Consumer groups</a> ›

@@ -35,6 +35,7 @@ public enum CommandType {
     KEEP_SUBSCRIPTION(76, 5),
     SET_MODE(94, 6),
     SET_FLOORS(109, 7),
+    RESET_OFFSETS(118, 7),
     /** This and the following types restore data from an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),
@@ -257,6 +258,7 @@ public enum CommandType {
             case OPEN_PRODUCER, SUBSCRIBE, RECEIVE -> 4;
             case COPY_SUBSCRIPTION, TRANSACT -> 5;
             case ACK_OFFSETS -> 7;
+            case RESET_OFFSETS -> FormatFeature.OFFSET_RESETS.since();
             default -> Integer.MAX_VALUE;
         };
     }

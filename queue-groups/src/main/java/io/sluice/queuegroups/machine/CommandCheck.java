@@ -56,6 +56,7 @@ import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
+import io.sluice.queuegroups.api.command.ResetOffsetsCommand;
 import io.sluice.queuegroups.api.command.RestoreCountersCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.RestoreProducerCommand;
@@ -164,7 +165,8 @@ public final class CommandCheck {
             case DECIDE -> DecideCommand.read(in);
             case CHECK_PREPARED -> CheckPreparedCommand.read(in);
             case CHANGE_ROUTING -> ChangeRoutingCommand.read(in);
-            case CLAIM, CHANGE_PRESENCE, END_PRESENCE, LIMIT_ABSENT_SESSIONS -> readForSessionState(type, in);
+            case CLAIM, CHANGE_PRESENCE, END_PRESENCE, LIMIT_ABSENT_SESSIONS, RESET_OFFSETS ->
+                readForSessionState(type, in);
             case DECLARE -> DeclareCommand.read(in);
             case TICK, FAN_OUT -> checkEmpty(in);
             case SORT_LANES, PAUSE_WORK, INDEX_PAGE, RELOCATE -> readForBacklog(type, in);
@@ -212,6 +214,7 @@ public final class CommandCheck {
             case CLAIM -> checkClaim(ClaimCommand.read(in));
             case CHANGE_PRESENCE -> ChangeSessionStateCommand.read(in);
             case LIMIT_ABSENT_SESSIONS -> LimitAbsentSessionsCommand.read(in);
+            case RESET_OFFSETS -> ResetOffsetsCommand.read(in);
             default -> EndSessionStateCommand.read(in);
         };
     }

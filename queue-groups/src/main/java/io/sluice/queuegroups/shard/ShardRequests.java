@@ -117,7 +117,7 @@ final class ShardRequests {
                 || command.type() == CommandType.FORWARD;
         if (brings && leader.isShortOfDisk()) {
             message.fail(ErrorCode.UNAVAILABLE.wire(), "disk reserve: nodes are short of disk space");
-        } else if (command.type().movesGroup()
+        } else if ((command.type().movesGroup() || command.type() == CommandType.RESET_OFFSETS)
                 && command.sizeBytes() > node.env().log().maxEntryBytes() - ShardEntry.HEADER_BYTES) {
             message.fail(
                     ErrorCode.TOO_LARGE.wire(),
@@ -131,7 +131,9 @@ final class ShardRequests {
     }
 
     private Future<Long> logWithinMemory(ShardCommand command) {
-        if (command.type() == CommandType.CHANGE_ROUTING || command.type() == CommandType.COPY_SUBSCRIPTION) {
+        if (command.type() == CommandType.CHANGE_ROUTING
+                || command.type() == CommandType.COPY_SUBSCRIPTION
+                || command.type() == CommandType.RESET_OFFSETS) {
             return logOwn(heap.limit(command));
         }
         if (forwardsDeadLetters(command)) {

@@ -38,6 +38,7 @@ import io.sluice.tenantmanager.rest.queues.DecisionHandlers;
 import io.sluice.tenantmanager.rest.queues.DeletionHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
 import io.sluice.tenantmanager.rest.queues.MessageHandlers;
+import io.sluice.tenantmanager.rest.queues.OffsetResetHandler;
 import io.sluice.tenantmanager.rest.queues.QueueInsights;
 import io.sluice.tenantmanager.rest.queues.RedriveHandlers;
 import io.sluice.tenantmanager.rest.queues.RouteHandler;
@@ -156,7 +157,7 @@ public final class AdminRoutes {
         VersionHandlers versions = new VersionHandlers(control.state(), changes, services.versions());
         handlers.put("getVersion", versions::show);
         handlers.put("raiseVersion", versions::raise);
-        addMonitoring(handlers, control.state(), services, parts);
+        addMonitoring(handlers, control.state(), changes, services, parts);
         addConnections(handlers, new ConnectionHandlers(control.state(), changes, services.connections()));
         handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
         new UsageHandlers(control, services.usage()).addTo(handlers);
@@ -188,6 +189,7 @@ public final class AdminRoutes {
     private static void addMonitoring(
             Map<String, Consumer<Request>> handlers,
             ControlState state,
+            ChangeResponder changes,
             Services services,
             TenantManagerEnvironment parts) {
         QueueList queues = new QueueList(state, services.admission(), parts.shards());
@@ -197,10 +199,9 @@ public final class AdminRoutes {
         handlers.put("getQueueHistory", insights::history);
         handlers.put("listQueueBindings", insights::bindings);
         handlers.put("searchQueues", queues::search);
-        handlers.put(
-                "listConsumerGroups",
-                new ConsumerGroupHandler(new ConsumerLags(state, parts.shards()), queues, services.groupMembers())
-                        ::list);
+        ConsumerLags lags = new ConsumerLags(state, parts.shards());
+        handlers.put("listConsumerGroups", new ConsumerGroupHandler(lags, queues, services.groupMembers())::list);
+        handlers.put("resetOffsets", new OffsetResetHandler(lags, changes, queues)::reset);
         OverviewHandlers now =
                 new OverviewHandlers(state, services.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
         handlers.put("listTenants", now::listTenants);

@@ -47,6 +47,8 @@ import io.sluice.queuegroups.api.RoutingPage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.StreamPage;
+import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.UsagePage;
@@ -443,6 +445,10 @@ public final class RecordingShards implements DataShards {
             return Future.succeededFuture(new ExchangeRates(List.of(new ExchangeRates.Row("events", 5_000, 3, 2, 1))));
         } else if (query instanceof RoutingPage.OfQueue asked) {
             return answer(shard, new RoutingPage.Wanted(asked.groupId(), true, asked.afterId(), asked.most()));
+        } else if (query instanceof StreamRead search) {
+            return unless(
+                    shard == failingShard,
+                    new StreamPage(search.cursors().stream().map(this::searched).toList()));
         } else if (query instanceof RouteProbe) {
             return Future.succeededFuture(new RouteProbe.Result(List.of(), List.of(), "", 0));
         } else if (query instanceof RoutingPage.Wanted wanted) {
@@ -453,6 +459,20 @@ public final class RecordingShards implements DataShards {
                             : new RoutingChange.DeclareExchange(ExchangeSpec.of("events", ExchangeType.TOPIC)))));
         }
         throw new UnsupportedOperationException("these shards have no answer to " + query);
+    }
+
+    /** The time of each message is its offset, and one step of a search reads at most 25 messages. */
+    private StreamPage.Part searched(StreamRead.Cursor cursor) {
+        long first = figures.getOrDefault("firstOffset", 1L);
+        long end = figures.getOrDefault("nextOffset", 1L);
+        StreamPage.Part part = StreamPage.Part.at(first, end, end, StreamPage.Unread.NONE);
+        long reached = Math.clamp(cursor.offset() + 25, first, end);
+        if (cursor.timeMs() == StreamRead.NO_TIME) {
+            return part;
+        }
+        return cursor.timeMs() < reached
+                ? part.searched(cursor.timeMs(), cursor.timeMs())
+                : part.searched(reached, StreamRead.NO_TIME);
     }
 
     private static Future<Record> unless(boolean away, Record answer) {

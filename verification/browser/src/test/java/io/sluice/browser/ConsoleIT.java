@@ -400,9 +400,38 @@ class ConsoleIT {
         browser.sees("orders 0 2 5 3 0");
         assertThat(browser.barriers()).isEmpty();
         browser.fitsAPhone("consumer-group");
+        assertThat(browser.text()).doesNotContain("Reset offsets");
         browser.click("Sessions");
         browser.sees("That includes its consumer groups.");
         assertThat(browser.text()).doesNotContain("Delete session");
+    }
+
+    @Test
+    void aTenantResetsOffsetsAfterAPreview(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("kafka/orders", "{\"form\": \"stream\"}");
+        try (var orders = shop.connect().publisher("kafka")) {
+            for (int i = 0; i < 5; i++) {
+                orders.publish("orders", Message.of("a")).get(30, TimeUnit.SECONDS);
+            }
+        }
+        KafkaCommit.send(cluster.node(0), shop, "<b>billing", "orders", 2);
+        signIn(cluster.node(0), shop.name(), shop.managingKey());
+        browser.click("Consumer groups");
+        browser.click("<b>billing");
+        browser.click("Reset offsets…");
+        browser.type("to", "yesterday");
+        browser.enter();
+        browser.sees("must be earliest, latest");
+
+        browser.type("to", "latest");
+        browser.enter();
+        browser.sees("It skips up to 3 messages.");
+        browser.seesFirst("dialog td", "orders", "0", "2", "5", "0");
+        browser.sees("orders 0 2 5 3 0");
+        assertThat(browser.barriers()).isEmpty();
+        browser.fitsAPhone("reset-offsets");
+        browser.agree();
+        browser.sees("orders 0 5 5 0 0");
     }
 
     @Test

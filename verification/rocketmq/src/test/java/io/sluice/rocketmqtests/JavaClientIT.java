@@ -10,6 +10,7 @@ import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +131,46 @@ class JavaClientIT {
 
         start(consumer("billing", TOPIC, "*", received));
         assertThat(received.texts(1)).containsExactly("later");
+    }
+
+    @Test
+    void aStoppedGroupContinuesExactlyWhereAResetPutsIt() throws Exception {
+        producer.send(message("old"), FIRST);
+        DefaultMQPushConsumer first = start(consumer("billing", TOPIC, "*", received));
+        long oldMs = received.next().getStoreTimestamp();
+        Eventually.gets(() -> System.currentTimeMillis() > oldMs + 50);
+        producer.send(message("new"), FIRST);
+        long newMs = received.next().getStoreTimestamp();
+        assertThatThrownBy(() -> reset("billing", "earliest")).hasMessageContaining("stop its consumers");
+
+        first.shutdown();
+        String time = Instant.ofEpochMilli((oldMs + newMs) / 2).toString();
+        assertThat(Eventually.gets(() -> reset("billing", time)))
+                .contains("\"partition\":0,\"oldOffset\":2,\"offset\":1");
+        DefaultMQPushConsumer second = start(consumer("billing", TOPIC, "*", received));
+        assertThat(received.texts(1)).containsExactly("new");
+
+        second.shutdown();
+        Eventually.gets(() -> reset("billing", "earliest"));
+        start(consumer("billing", TOPIC, "*", received));
+        assertThat(received.texts(2)).containsExactlyInAnyOrder("old", "new");
+
+        reset("audit", "latest", JsonObject.of("topic", TOPIC, "create", true));
+        Received audited = new Received();
+        start(consumer("audit", TOPIC, "*", audited));
+        producer.send(message("last"), FIRST);
+        assertThat(List.of(audited.texts(1), received.texts(1))).containsOnly(List.of("last"));
+        assertThat(audited.messages).isEmpty();
+        assertThat(received.messages).isEmpty();
+    }
+
+    private String reset(String group, String to) throws IOException {
+        return reset(group, to, new JsonObject());
+    }
+
+    private String reset(String group, String to, JsonObject more) throws IOException {
+        String body = more.put("id", "%ROCKETMQ%" + group).put("to", to).encode();
+        return cluster.node(0).admin("POST", "/v1/tenants/" + tenant + "/groups/rocket/consumer-groups/reset", body);
     }
 
     private JsonObject consumerGroup() throws IOException {

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * entry is an offset that an open transaction will commit.
  */
 public record StoredConsumerGroup(NavigableMap<String, String> entries) {
+    /** The limit on the offsets of a consumer group. The rest of its state is for its members. */
+    public static final int MAX_OFFSET_BYTES = 2 << 20;
+
     /** The prefix of a staged entry. A producer id, a colon and the name of the offset's entry follow it. */
     private static final String STAGED_PREFIX = "x:";
 

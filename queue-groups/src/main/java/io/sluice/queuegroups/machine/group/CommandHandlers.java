@@ -82,7 +82,7 @@ final class CommandHandlers {
             case ATTACH_CONSUMER -> subscribers.attach(command, this::nextEpoch);
             case OPEN_PRODUCER -> producers.open(command, this::nextEpoch);
             case CLOSE_PRODUCER -> closeProducer(command);
-            case CLAIM, CHANGE_PRESENCE, END_PRESENCE, LIMIT_ABSENT_SESSIONS ->
+            case CLAIM, CHANGE_PRESENCE, END_PRESENCE, LIMIT_ABSENT_SESSIONS, RESET_OFFSETS ->
                 applyToSessions(command, area, firstOrdinal);
             case DECLARE -> declarations.declare(command);
             case DEFINE_QUEUE -> carryOver().define(command);
@@ -137,6 +137,7 @@ final class CommandHandlers {
             case CLAIM -> sessionStateCommands().claim(command, area, firstOrdinal);
             case CHANGE_PRESENCE -> sessionStateCommands().change(command);
             case END_PRESENCE -> sessionStateCommands().end(command);
+            case RESET_OFFSETS -> new OffsetResets(context, sessionStates).apply(command);
             default -> queueCommands.limitAbsentSessions(command);
         }
     }

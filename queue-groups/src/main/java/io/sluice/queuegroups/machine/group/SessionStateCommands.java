@@ -26,7 +26,7 @@ record SessionStateCommands(GroupContext context, SessionStates sessionStates, T
     static final String LOST_MESSAGE = "the connection has lost its presence: connect again";
     static final String NO_MEMORY = StateHeap.refusal("delete local queues or kept sessions");
 
-    private static final int MAX_COUNT = 100_000;
+    static final int MAX_COUNT = 100_000;
 
     /**
      * A session state may grow to this size while its tenant overdraws its heap limit, because a client needs some

@@ -174,7 +174,7 @@ public final class SessionStates {
         due.set(sessionState.id, sessionState.dueMs());
     }
 
-    /** Creates a session state. The caller must attach a connection next. */
+    /** Creates a session state. The caller must attach a connection next, or call {@link #setAndReschedule}. */
     SessionState create(String clientId, String keyName) {
         SessionState sessionState = new SessionState(++lastId, clientId, keyName);
         add(sessionState);

@@ -44,7 +44,8 @@ record HeapDemand(
     static @Nullable HeapUse useOf(CommandType type) {
         return switch (type) {
             case DECLARE, CHANGE_ROUTING -> HeapUse.QUEUES;
-            case SUBSCRIBE, COPY_SUBSCRIPTION, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT -> HeapUse.SUBSCRIPTIONS;
+            case SUBSCRIBE, COPY_SUBSCRIPTION, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT, RESET_OFFSETS ->
+                HeapUse.SUBSCRIPTIONS;
             case OPEN_PRODUCER, PUBLISH, SKIP_SEQUENCES -> HeapUse.PRODUCERS;
             case ACK_OFFSETS -> HeapUse.BACKLOG;
             default -> null;

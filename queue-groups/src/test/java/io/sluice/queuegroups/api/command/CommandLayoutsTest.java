@@ -366,6 +366,15 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(settingFloors());
     }
 
+    private static Payload resettingOffsets() {
+        return new ResetOffsetsCommand("g", true, List.of(new ResetOffsetsCommand.Topic("t", 1, 2, List.of(3L, 4L))));
+    }
+
+    @Test
+    void theCommandThatResetsOffsetsReadsWhatItWrites() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(resettingOffsets());
+    }
+
     @Test
     void aSubscribeWithARankReadsWhatItWrites() throws ReflectiveOperationException {
         Payload ranked = new SubscribeCommand(1, 2, 3, SubscriptionSpec.NONE.withRank(new ConsumerRank(-4, 5)), "k");
@@ -492,7 +501,7 @@ class CommandLayoutsTest {
                         ofAddedPartitions(),
                         Stream.<Payload>of(new LimitAbsentSessionsCommand(1, 2)),
                         ofLinks(),
-                        Stream.of(settingFloors(), ackingOffsets(), new EvictAckedCommand(1, 2)),
+                        Stream.of(settingFloors(), ackingOffsets(), resettingOffsets(), new EvictAckedCommand(1, 2)),
                         ofModes(),
                         Stream.of(evicting()),
                         ofDeferredMessages(),

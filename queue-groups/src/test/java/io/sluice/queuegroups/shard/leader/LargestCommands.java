@@ -43,6 +43,7 @@ import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
+import io.sluice.queuegroups.api.command.ResetOffsetsCommand;
 import io.sluice.queuegroups.api.command.RestoreProducerCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
@@ -338,6 +339,10 @@ final class LargestCommands {
                                 (shard, i) -> shard.tell(new CopySubscriptionCommand(
                                         GROWING, new DurablePage.Durable(name(i), wide(i, 255), "", 0, false))))
                         .after(shard -> shard.send(0, added)),
+                of(CommandType.RESET_OFFSETS, "consumer groups", (shard, i) -> {
+                    var topic = new ResetOffsetsCommand.Topic(name(i), 1, 0, Collections.nCopies(256, 1L));
+                    shard.tell(new ResetOffsetsCommand(wide(i, 1_024), true, List.of(topic)));
+                }),
                 of(
                         CommandType.FORWARD,
                         "message keys",

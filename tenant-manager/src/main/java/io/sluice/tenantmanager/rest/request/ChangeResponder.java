@@ -136,6 +136,16 @@ public final class ChangeResponder {
         then(request, order, outcome -> request.answer(200, withConsequences(answer, outcome)));
     }
 
+    /** Performs a change in the data shards. The response has the details, also in a dry run. */
+    public void runWithDetails(Request request, ChangeOrder order, Supplier<JsonObject> details) {
+        then(
+                request,
+                order,
+                ChangeRequests.CONFIRM_WAIT_MS,
+                details,
+                outcome -> request.answer(200, () -> withConsequences(details.get(), outcome)));
+    }
+
     /**
      * Performs the change. This method sends the response for a refusal, a failure or a dry run.
      *
@@ -146,6 +156,12 @@ public final class ChangeResponder {
     }
 
     private void then(Request request, ChangeOrder order, long waitMs, Consumer<Outcome> made) {
+        then(request, order, waitMs, JsonObject::new, made);
+    }
+
+    /** @param previewed further fields of the response to a dry run */
+    private void then(
+            Request request, ChangeOrder order, long waitMs, Supplier<JsonObject> previewed, Consumer<Outcome> made) {
         PerformOptions options = new PerformOptions(
                 request.dryRun(), request.isTrue("keepMessages"), /* reportsLosses= */ true, waitMs, safety(request));
         String tenant = request.ctx().pathParam("tenant");
@@ -161,7 +177,10 @@ public final class ChangeResponder {
                         }
                         warn(request, outcome);
                         if (options.dryRun()) {
-                            request.answer(200, () -> withUses(preview(done, outcome.consequences()), outcome));
+                            request.answer(
+                                    200,
+                                    () -> withUses(preview(done, outcome.consequences()), outcome)
+                                            .mergeIn(previewed.get()));
                         } else {
                             made.accept(outcome);
                         }

@@ -273,6 +273,10 @@ public final class ShardChanges {
                                 .map(answers -> changedIfKnown("to", answers))));
     }
 
+    public OffsetReset resetOffsets(OffsetReset.Wanted wanted) {
+        return new OffsetReset(state, shards, wanted);
+    }
+
     /**
      * Returns the order that changes the mode of a subscription.
      *

@@ -31,7 +31,7 @@ public record Consequence(
     }
 
     /** Returns a loss of so many messages. With 0 messages it is only a note. */
-    static Consequence loss(String what, long messages) {
+    public static Consequence loss(String what, long messages) {
         return new Consequence(what, messages != 0, messages, "", /* needsForce= */ false, "", List.of());
     }
 
@@ -40,7 +40,7 @@ public record Consequence(
         return new Consequence(what, /* drops= */ false, /* messages= */ 0, "", /* needsForce= */ true, "", List.of());
     }
 
-    Consequence undoneBy(String command) {
+    public Consequence undoneBy(String command) {
         return new Consequence(what, drops, messages, command, needsForce, item, subscriptionPath);
     }
 

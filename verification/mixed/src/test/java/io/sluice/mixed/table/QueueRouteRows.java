@@ -88,6 +88,7 @@ final class QueueRouteRows {
                 row("redrive", 12, dice -> dice.percent(70) ? body("to", dice.otherQueue()) : body()),
                 row("stopRedrive", 2, dice -> new JsonObject()),
                 row("abortTransaction", 2, dice -> body("id", dice.any("p", "p", "q"))),
+                OffsetResetRow.row(),
                 row("discardMessages", 3, dice -> body("positions", List.of(1 + dice.below(3), 4 + dice.below(5)))),
                 row("purgeQueue", 4, dice -> dropping(dice, null)),
                 row("purgeLocalQueue", 3, dice -> dropping(dice, null)),

@@ -311,6 +311,7 @@ final class Scenes {
                 oneOf("purgeQueue", "kafkaDeleteRecords", "kafkaConfigure", "purgeSubscription", "seekSubscription"),
                 oneOf("moveGroup", "patchGroup", "patchQueue", "redrive", "discardMessages"),
                 drawn("restart"),
+                drawn("resetOffsets"),
                 drawn("abortTransaction").with("body", JsonObject.of("id", write.text("id"))),
                 byApp("kafkaFence").with("id", write.text("id")),
                 scene(byApp("kafkaWrite"), drawn("kafkaEnd")));

@@ -11,16 +11,20 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumer groups as operators see them. */
 @ExtendWith(SharedNodes.class)
@@ -113,6 +117,82 @@ class KafkaLagIT {
             admin.deleteConsumerGroups(List.of("old", "new")).all().get();
             Eventually.gets(() -> account.admin("GET", topic, "").getInteger("depth") == 2 + 2);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aStoppedGroupContinuesExactlyWhereAResetPutsIt(String protocol, Account account) throws Exception {
+        long nowMs = System.currentTimeMillis();
+        try (Admin admin = KafkaClients.admin(account);
+                var producer = KafkaClients.producer(account)) {
+            admin.createTopics(List.of(new NewTopic("t", 3, (short) 1))).all().get();
+            for (int i = 0; i < 4; i++) {
+                producer.send(new ProducerRecord<>("t", i % 2, nowMs + 1_000 * i, "k", "m" + i))
+                        .get();
+            }
+        }
+        try (var running = join(account, protocol)) {
+            assertThat(readToTheEnd(running)).containsExactly("m0", "m1", "m2", "m3");
+            assertThat(reset(account, "?dryRun=true", "earliest").encode()).contains("\"lag\":4", "has members");
+            assertThatThrownBy(() -> reset(account, "", "earliest")).hasMessageContaining("stop its consumers");
+        }
+        assertThat(group(account, "billing").getInteger("lag")).isZero();
+
+        reset(account, "", Instant.ofEpochMilli(nowMs + 500).toString());
+        try (var again = join(account, protocol)) {
+            assertThat(readToTheEnd(again)).containsExactly("m1", "m2", "m3");
+        }
+
+        reset(account, "", "earliest");
+        assertThat(reset(account, "", "latest").encode()).contains("skips up to 4 messages");
+        try (var skipping = join(account, protocol)) {
+            assertThat(readToTheEnd(skipping)).isEmpty();
+        }
+    }
+
+    @Test
+    void keepUnackedRetainsFromTheMomentOfAReset(Account account) throws Exception {
+        String topic = "/groups/kafka/queues/t";
+        try (Admin admin = KafkaClients.admin(account)) {
+            fill(account, admin);
+        }
+        account.admin("PATCH", topic, "{\"keepUnacked\":true}");
+        String body = "{\"id\":\"new\",\"topic\":\"t\",\"to\":\"earliest\",\"create\":true}";
+        account.admin("POST", "/groups/kafka/consumer-groups/reset", body);
+        account.admin("PATCH", topic + "?force=true", "{\"maxMessages\":2}");
+
+        assertThat(account.admin("GET", topic, "").getMap())
+                .containsEntry("heldBy", "consumer group new")
+                .containsEntry("depth", 10);
+    }
+
+    private static KafkaConsumer<String, String> join(Account account, String protocol) {
+        var consumer = KafkaClients.consumer(
+                account,
+                "group.id=billing",
+                "group.protocol=" + protocol,
+                "auto.offset.reset=earliest",
+                "fetch.max.wait.ms=20");
+        consumer.subscribe(List.of("t"));
+        return consumer;
+    }
+
+    /** Returns the values in sorted order, and commits. */
+    private static List<String> readToTheEnd(KafkaConsumer<String, String> consumer) {
+        List<String> values = new ArrayList<>();
+        Eventually.gets(() -> {
+            consumer.poll(Duration.ofMillis(20)).forEach(each -> values.add(each.value()));
+            return consumer.assignment().size() == 3
+                    && consumer.endOffsets(consumer.assignment()).entrySet().stream()
+                            .allMatch(end -> consumer.position(end.getKey()) == end.getValue());
+        });
+        consumer.commitSync();
+        return values.stream().sorted().toList();
+    }
+
+    private static JsonObject reset(Account account, String query, String to) throws IOException {
+        String body = JsonObject.of("id", "billing", "to", to).encode();
+        return account.admin("POST", "/groups/kafka/consumer-groups/reset" + query, body);
     }
 
     private static void fill(Account account, Admin admin) throws Exception {

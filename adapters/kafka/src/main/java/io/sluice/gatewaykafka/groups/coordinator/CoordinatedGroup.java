@@ -48,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  * replaced sends none. <em>Confined to:</em> the group's event loop.
  */
 public final class CoordinatedGroup {
-    private static final int MAX_OFFSET_BYTES = 2 << 20;
     private static final long RETENTION_WITHOUT_OFFSETS_MS = TimeUnit.MINUTES.toMillis(10);
 
     /** A group without members stays loaded for this time after a commit, since another commit is likely. */
@@ -226,7 +225,7 @@ public final class CoordinatedGroup {
             moreBytes += PresenceState.entryBytes(name, each.getValue())
                     - PresenceState.entryBytes(name, stored.entries().getOrDefault(name, ""));
         }
-        return moreBytes <= 0 || sessionState.offsetBytes() + moreBytes <= MAX_OFFSET_BYTES;
+        return moreBytes <= 0 || sessionState.offsetBytes() + moreBytes <= StoredConsumerGroup.MAX_OFFSET_BYTES;
     }
 
     /** Checks the member that an OffsetFetch names. A client that is not a member sends a negative epoch. */
