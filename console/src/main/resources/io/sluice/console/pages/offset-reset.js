@@ -26,8 +26,8 @@ const COLUMNS = [
 
 /** @param {Reset} reset */
 function preview({ lag, partitions, consequences: [{ messages }], warnings }) {
-  return html`<p>The consumer group will have a lag of ${count(lag)}.
-      ${messages ? html`<strong class="bad">It skips up to ${several(messages, "message")}.</strong>` : nothing}</p>
+  return html`<p>The lag in these partitions will be ${count(lag)}.
+      ${messages ? html`<strong class="bad">The reset skips up to ${several(messages, "message")}.</strong>` : nothing}</p>
     ${warn(warnings)} ${ui.table(COLUMNS, partitions.slice(0, MAX_LISTED))}
     ${partitions.length > MAX_LISTED
       ? html`<p class="faint">The first ${MAX_LISTED} of ${several(partitions.length, "partition")}.</p>`
@@ -54,9 +54,10 @@ export function resetForm(path, { id, topics }) {
     <form class="row" @submit=${submit}>
       <label>Topic <input name="topic" list="reset-topics" placeholder="all topics" autocomplete="off"></label>
       <datalist id="reset-topics">${topics.map(({ topic }) => html`<option value=${topic}></option>`)}</datalist>
-      <label class="grow">To earliest, latest, or a time such as 2026-01-31T08:00:00Z
-        <input name="to" value="earliest" required autocomplete="off"></label>
+      <label>To <input name="to" value="earliest" required autocomplete="off"></label>
       <button ?disabled=${ui.busy("reset")}>Preview…</button>
-    </form>${ui.trouble("reset")}
+    </form>
+    <p class="faint">Reset to earliest, latest, or a time such as 2026-01-31T08:00:00Z. Stop the consumers first.</p>
+    ${ui.trouble("reset")}
   </details>`;
 }

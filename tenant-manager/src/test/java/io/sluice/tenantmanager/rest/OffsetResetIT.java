@@ -175,6 +175,9 @@ class OffsetResetIT {
         assertThat(problem("{'id':'g','to':'5','topic':'t','partition':2}")).contains("partitions 0 to 1");
         assertThat(problem("{'id':'g','to':'latest','topic':'gone'}")).contains("404", "undelete the topic");
         assertThat(problem("{'id':'g','to':'latest','topic':'w'}")).contains("only a stream");
+        server.shards.consumerGroups =
+                new ConsumerGroupPage(List.of(new ConsumerGroupPage.Row("g", "consumer", 1, List.of())), "");
+        assertThat(problem("{'id':'g','to':'latest','topic':'t'}")).contains("409", "stop its consumers");
         server.shards.consumerGroups = ConsumerGroupPage.EMPTY;
         assertThat(problem("{'id':'g','to':'latest','topic':'t'}")).contains("404", "%ROCKETMQ%", "--create");
         assertThat(problem("{'id':'g','to':'latest','create':true}")).contains("name the topic");

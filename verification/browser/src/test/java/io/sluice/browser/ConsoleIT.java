@@ -425,7 +425,7 @@ class ConsoleIT {
 
         browser.type("to", "latest");
         browser.enter();
-        browser.sees("It skips up to 3 messages.");
+        browser.sees("The reset skips up to 3 messages.");
         browser.seesFirst("dialog td", "orders", "0", "2", "5", "0");
         browser.sees("orders 0 2 5 3 0");
         assertThat(browser.barriers()).isEmpty();

@@ -141,7 +141,8 @@ class JavaClientIT {
         Eventually.gets(() -> System.currentTimeMillis() > oldMs + 50);
         producer.send(message("new"), FIRST);
         long newMs = received.next().getStoreTimestamp();
-        assertThatThrownBy(() -> reset("billing", "earliest")).hasMessageContaining("stop its consumers");
+        assertThatThrownBy(() -> reset("billing", "earliest", JsonObject.of("topic", TOPIC)))
+                .hasMessageContaining("stop its consumers");
 
         first.shutdown();
         String time = Instant.ofEpochMilli((oldMs + newMs) / 2).toString();

@@ -14,6 +14,9 @@ import java.util.List;
  * @param create whether to create the consumer group if it does not exist
  */
 public record ResetOffsetsCommand(String consumerGroup, boolean create, List<Topic> topics) implements Payload {
+    public static final String HAS_MEMBERS = "it has members, which would overwrite the new offsets: stop its consumers"
+            + " first. A consumer that was killed, or is static, remains a member until its session times out";
+
     /**
      * The new offsets in consecutive partitions of one stream.
      *

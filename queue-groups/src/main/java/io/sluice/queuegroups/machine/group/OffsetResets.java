@@ -92,8 +92,7 @@ record OffsetResets(GroupContext context, SessionStates sessionStates) {
                 group.idleSinceMs + UNATTENDED_MEMBERS_MS - context.idleClock().nowMs();
         String reason = null;
         if (hasMembers && group.client != null) {
-            reason = "it has members, which would overwrite the new offsets: stop its consumers first. A consumer"
-                    + " that was killed, or is static, remains a member until its session times out";
+            reason = ResetOffsetsCommand.HAS_MEMBERS;
         } else if (hasMembers && waitMs > 0) {
             reason = "it had members when its coordinator ended, and they may still run: stop its consumers, and"
                     + " try again in " + Math.ceilDiv(waitMs, 1_000) + " s";

@@ -96,17 +96,16 @@ public record OffsetResetHandler(ConsumerLags lags, ChangeResponder changes, Que
         OffsetReset reset = changes.inShards()
                 .resetOffsets(new OffsetReset.Wanted(
                         asked.tenant, asked.home, asked.id, asked.create, topics(asked, group), asked.to));
-        if (group != null && group.memberCount() > 0) {
-            if (request.dryRun()) {
-                request.warn("the consumer group has members, so a reset would be rejected: stop its consumers first");
-            }
+        boolean hasMembers = group != null && group.memberCount() > 0;
+        if (hasMembers && request.dryRun()) {
+            request.warn("the consumer group has members, so a reset would be rejected: stop its consumers first");
         } else if (group != null && group.protocolType().isEmpty()) {
             request.warn("the consumer group has never had members. A running consumer that assigns its partitions"
                     + " itself does not notice a reset, and overwrites it");
         }
         changes.runWithDetails(
                 request,
-                reset.order(count -> queues.charge(request.caller(), count)),
+                reset.order(hasMembers && !request.dryRun(), count -> queues.charge(request.caller(), count)),
                 () -> view(request, asked, reset).put("created", group == null));
     }
 

@@ -1,7 +1,7 @@
 package io.sluice.tenantmanager.service.change;
 
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
-import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.StreamPage;
 import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.command.ResetOffsetsCommand;
@@ -98,15 +98,22 @@ public final class OffsetReset {
                         id.length() > MAX_SHOWN_ID_CHARS ? id.substring(0, MAX_SHOWN_ID_CHARS) + "…" : id);
     }
 
-    /** @param charge counts operations against the rate limit of the requester */
-    public ChangeOrder order(IntConsumer charge) {
+    /**
+     * @param active whether to refuse the reset because the present offsets were read while the group had members. Had
+     *     they left since, the machine would accept it, and the response would show outdated old offsets
+     * @param charge counts operations against the rate limit of the requester
+     */
+    public ChangeOrder order(boolean active, IntConsumer charge) {
         return new ChangeOrder.Direct(
                 new Note(
                         "reset offsets",
                         wanted.tenant.name() + ":" + wanted.home.name(),
                         subject + " in " + scope() + " to " + wanted.to),
                 this::denial,
-                requester -> lookUp(requester, charge),
+                requester -> active
+                        ? Future.succeededFuture(
+                                Optional.of(refused(ErrorCode.ALREADY_EXISTS, ResetOffsetsCommand.HAS_MEMBERS)))
+                        : lookUp(requester, charge),
                 requester -> Future.succeededFuture(new Forecast(Consequences.NO_DEFINITION, List.of(skipping()))),
                 ShardChanges.refusingIfUnavailable(wanted.home, this::store));
     }
@@ -199,13 +206,14 @@ public final class OffsetReset {
         var command = new ResetOffsetsCommand(wanted.consumerGroup, wanted.create, topics);
         return PartitionCalls.withTimeout(home, shards.tell(home.shard(), command.forGroup(tenantId, home.id())))
                 .compose(refusal -> refusal.isPresent()
-                        ? Future.succeededFuture(DirectResult.of(refused(refusal.get())))
+                        ? Future.succeededFuture(DirectResult.of(
+                                refused(refusal.get().code(), refusal.get().message())))
                         : lowerFloors().map(DirectResult.CHANGED));
     }
 
-    private Refused refused(ShardEvent.Failed failed) {
-        String message = subject + " was not reset, because " + failed.message();
-        return switch (failed.code()) {
+    private Refused refused(ErrorCode code, String reason) {
+        String message = subject + " was not reset, because " + reason;
+        return switch (code) {
             case NOT_FOUND -> Refused.notFound(message);
             case QUOTA_EXCEEDED -> Refused.quota("id", message);
             default -> Refused.conflict("id", message);
