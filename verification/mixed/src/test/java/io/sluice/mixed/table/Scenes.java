@@ -45,6 +45,7 @@ final class Scenes {
                 this::openTransaction,
                 this::openTransaction,
                 this::lateEnd,
+                this::resetGroup,
                 this::waitingMessages,
                 this::sharedStream,
                 this::subscriptions,
@@ -291,6 +292,19 @@ final class Scenes {
                         .put("form", "stream")
                         .put("partitions", 1 + dice.below(3))
                         .put("subscriptions", JsonObject.of("s", "#")));
+    }
+
+    /** A consumer group is reset between its commits. */
+    private List<Operation> resetGroup() {
+        return scene(
+                freshStream(dice.target().queue()),
+                byApp("consume").with("slot", 0).with("protocol", dice.any("KAFKA", "KAFKA_MEMBER", "ROCKETMQ")),
+                backlog(4),
+                drawn("take").with("slot", 0),
+                drawn("settle").with("slot", 0),
+                byApp("resetOffsets"),
+                drawn("take").with("slot", 0),
+                drawn("resetOffsets"));
     }
 
     /** A transaction of Kafka stays open while its topics change. It may end while they are deleted. */
