@@ -396,6 +396,13 @@ public enum FormatFeature {
     ACKS_BY_OFFSET(7),
     /** The admin API resets the offsets of a consumer group. */
     OFFSET_RESETS(7),
+    /** A new tenant records the format version under which it was created. */
+    TENANT_FORMATS(7),
+    /**
+     * For tenants that are created from now on, RocketMQ's {@code consumeFromWhere} and {@code defaultTopicQueueNums}
+     * are effective. A coordinator stores the first offsets of a new consumer group.
+     */
+    ROCKETMQ_DEFAULTS(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */
     CONSOLIDATED_LANES(7),
     /**

@@ -156,7 +156,8 @@ public final class ControlSeed {
                 groups,
                 tenant.createdMs(),
                 tenant.changedMs(),
-                null);
+                /* ownership= */ null,
+                /* createdFormat= */ null);
     }
 
     private GroupRecord record(Item.Group group) throws IOException {

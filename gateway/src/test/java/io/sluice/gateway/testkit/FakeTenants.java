@@ -2,6 +2,7 @@ package io.sluice.gateway.testkit;
 
 import io.sluice.config.HeapAccount;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.Admission;
@@ -43,6 +44,9 @@ public final class FakeTenants implements Directory, Admission {
     public volatile boolean missingChanges;
     public volatile boolean caughtUp = true;
     public volatile int version = 1;
+
+    /** The format version under which the tenants were created; 0 for the current one. */
+    public volatile int createdFormat;
 
     public HeapAccount heap = HeapAccount.unlimited();
 
@@ -316,6 +320,11 @@ public final class FakeTenants implements Directory, Admission {
     @Override
     public @Nullable TenantView tenant(long tenantId) {
         return views.get(tenantId);
+    }
+
+    @Override
+    public boolean wasCreatedWith(long tenantId, FormatFeature feature) {
+        return feature.isIn(createdFormat == 0 ? version : createdFormat);
     }
 
     @Override

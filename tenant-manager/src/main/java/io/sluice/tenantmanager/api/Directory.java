@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.api;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueAddress;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,14 @@ public interface Directory {
      */
     default int version() {
         return 1;
+    }
+
+    /**
+     * Returns whether the cluster already had a feature of format 7 or later when the tenant was created. An older
+     * tenant keeps the behaviour that its programs may rely on.
+     */
+    default boolean wasCreatedWith(long tenantId, FormatFeature feature) {
+        return false;
     }
 
     /**

@@ -426,6 +426,12 @@ public final class TenantDirectory implements Directory {
     }
 
     @Override
+    public boolean wasCreatedWith(long tenantId, FormatFeature feature) {
+        TenantEntry entry = byId.get(tenantId);
+        return entry != null && entry.tenant().wasCreatedWith(feature);
+    }
+
+    @Override
     public @Nullable TenantView tenant(String name) {
         TenantEntry entry = byName.get(name);
         return entry == null ? null : entry.view();

@@ -63,7 +63,20 @@ class ManifestCheckTest {
         }
         int format = FormatFeature.PARTITIONS.since();
         TenantRecord tenant = new TenantRecord(
-                1, Bounds.FIRST_ACCOUNT, "acme", "", "own", LimitSettings.NONE, 1, false, Map.of(), groups, 0, 0, null);
+                1,
+                Bounds.FIRST_ACCOUNT,
+                "acme",
+                "",
+                "own",
+                LimitSettings.NONE,
+                1,
+                false,
+                Map.of(),
+                groups,
+                0,
+                0,
+                null,
+                null);
         List<TenantManifest.GroupContent> contents = groups.keySet().stream()
                 .map(name -> new TenantManifest.GroupContent(name, format, 0, 0, List.of()))
                 .toList();

@@ -40,7 +40,9 @@ public sealed interface ImportStep extends ControlCommand {
         public int since() {
             return Math.max(
                     Math.max(LimitRule.since(tenant.limits().allRules()), compressionSince(tenant.limits())),
-                    tenant.ownership() == null ? 1 : FormatFeature.TENANT_OWNERS.since());
+                    Math.max(
+                            tenant.ownership() == null ? 1 : FormatFeature.TENANT_OWNERS.since(),
+                            tenant.createdFormat() == null ? 1 : FormatFeature.TENANT_FORMATS.since()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.rules;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -46,6 +47,7 @@ public final class TenantRules {
 
     private static TenantRecord blank(ChangeSet pending, ControlCommand.PutTenant put) {
         pending.changes.add(Change.create("tenant " + put.tenant()));
+        int version = pending.state().cluster().version();
         return new TenantRecord(
                 pending.nextId(),
                 pending.state().freeAccount(put.account()),
@@ -59,7 +61,8 @@ public final class TenantRules {
                 new TreeMap<>(),
                 pending.timeMs(),
                 pending.timeMs(),
-                null);
+                /* ownership= */ null,
+                FormatFeature.TENANT_FORMATS.isIn(version) ? version : null);
     }
 
     private static @Nullable Refused settings(ChangeSet pending, TenantRecord base, ControlCommand.PutTenant put) {

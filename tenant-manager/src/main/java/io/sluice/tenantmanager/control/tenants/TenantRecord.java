@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.tenants;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Partitions;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param weight its share when tenants compete for appends to a shard's log, from 1 to 100
  * @param groups the home groups and the sibling groups, by name
  * @param ownership null unless it has an owner or a contact, so that older format versions can read the record
+ * @param createdFormat the cluster's format version when the tenant was created; null before
+ *     {@link FormatFeature#TENANT_FORMATS}. It survives an undeletion and an import
  */
 public record TenantRecord(
         long id,
@@ -43,7 +46,8 @@ public record TenantRecord(
         SortedMap<String, GroupRecord> groups,
         long createdMs,
         long changedMs,
-        @Nullable Ownership ownership) {
+        @Nullable Ownership ownership,
+        @Nullable Integer createdFormat) {
     public TenantRecord {
         ownership = Ownership.NONE.equals(ownership) ? null : ownership;
         keys = TenantKeys.of(keys);
@@ -58,6 +62,11 @@ public record TenantRecord(
     /** Returns the contact, or an empty string. */
     public String contact() {
         return ownership == null ? "" : ownership.contact();
+    }
+
+    /** Returns whether the cluster had the feature when the tenant was created. It must be of format 7 or later. */
+    public boolean wasCreatedWith(FormatFeature feature) {
+        return createdFormat != null && feature.isIn(createdFormat);
     }
 
     public TenantKeys keyTable() {
@@ -157,17 +166,44 @@ public record TenantRecord(
                 groups,
                 createdMs,
                 changedMs,
-                ownership);
+                ownership,
+                createdFormat);
     }
 
     public TenantRecord withSuspended(boolean value, long nowMs) {
         return new TenantRecord(
-                id, account, name, displayName, plan, limits, weight, value, keys, groups, createdMs, nowMs, ownership);
+                id,
+                account,
+                name,
+                displayName,
+                plan,
+                limits,
+                weight,
+                value,
+                keys,
+                groups,
+                createdMs,
+                nowMs,
+                ownership,
+                createdFormat);
     }
 
     public TenantRecord withOwnership(Ownership value, long nowMs) {
         return new TenantRecord(
-                id, account, name, displayName, plan, limits, weight, suspended, keys, groups, createdMs, nowMs, value);
+                id,
+                account,
+                name,
+                displayName,
+                plan,
+                limits,
+                weight,
+                suspended,
+                keys,
+                groups,
+                createdMs,
+                nowMs,
+                value,
+                createdFormat);
     }
 
     public TenantRecord withKeys(Map<String, Key> replaced, long nowMs) {
@@ -184,7 +220,8 @@ public record TenantRecord(
                 groups,
                 createdMs,
                 nowMs,
-                ownership);
+                ownership,
+                createdFormat);
     }
 
     public TenantRecord withGroups(SortedMap<String, GroupRecord> replaced, long nowMs) {
@@ -201,7 +238,8 @@ public record TenantRecord(
                 replaced,
                 createdMs,
                 nowMs,
-                ownership);
+                ownership,
+                createdFormat);
     }
 
     /**
@@ -239,7 +277,8 @@ public record TenantRecord(
                 groups,
                 createdMs,
                 nowMs,
-                ownership);
+                ownership,
+                createdFormat);
     }
 
     public TenantRecord withIdentity(long newId, long newAccount, String newName) {
@@ -256,6 +295,7 @@ public record TenantRecord(
                 groups,
                 createdMs,
                 changedMs,
-                ownership);
+                ownership,
+                createdFormat);
     }
 }

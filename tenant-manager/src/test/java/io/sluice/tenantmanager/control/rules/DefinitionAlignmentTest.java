@@ -48,6 +48,7 @@ class DefinitionAlignmentTest {
                         new TreeMap<>(),
                         0,
                         0,
+                        null,
                         null)
                 .withGroup(group, 0));
         state.cluster(ClusterMap.EMPTY.formed(List.of("n1", "n2", "n3"), 2, 3));

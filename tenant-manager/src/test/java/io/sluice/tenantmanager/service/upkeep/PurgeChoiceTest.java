@@ -45,6 +45,7 @@ class PurgeChoiceTest {
                 new TreeMap<>(),
                 0,
                 0,
+                null,
                 null);
         return new Kept(
                 new DeletedTenant(
