@@ -82,8 +82,8 @@ final class LinkPage implements StreamReader.Sink {
         }
 
         /**
-         * Copies the messages into one buffer. The ranges are slices of Raft log entries, and would keep these in
-         * memory.
+         * Copies the messages into one buffer, without their senders. The ranges are slices of Raft log entries, and
+         * would keep these in memory.
          */
         private void copyRanges() {
             messages = ByteBuffer.allocate(
@@ -91,6 +91,7 @@ final class LinkPage implements StreamReader.Sink {
             ranges.forEach(messages::put);
             ranges.clear();
             messages.flip();
+            SenderEraser.erase(messages);
         }
     }
 

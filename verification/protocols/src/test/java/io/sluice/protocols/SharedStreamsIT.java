@@ -1,12 +1,15 @@
 package io.sluice.protocols;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.StartPosition;
 import io.sluice.protocols.kafka.KafkaClients;
 import io.sluice.protocols.mqtt.RawDevice;
 import io.sluice.testsupport.Eventually;
@@ -16,6 +19,7 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,6 +30,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -289,6 +294,54 @@ class SharedStreamsIT {
         assertThat(got.getEnvelope().getRoutingKey()).isEqualTo("orders.1.paid");
         assertThat(got.getBody()).asString(UTF_8).isEqualTo("orders.1.paid");
         assertThat(publisher.messageCount("q")).isEqualTo(3);
+    }
+
+    @Test
+    void aCopyDoesNotNameItsSender() throws Exception {
+        define(shop, "amqp/shared", "'form':'stream'");
+        define(billing, "amqp/copy", "'form':'stream'");
+        share("amqp/shared", "#", false, "amqp/copy");
+        Channel channel = clients.rabbit(shop, "amqp").createChannel();
+        var properties = new AMQP.BasicProperties.Builder()
+                .headers(Map.of("region", "eu"))
+                .priority(1)
+                .timestamp(new Date(FIRST_MS))
+                .userId(shop.name())
+                .appId("checkout");
+        channel.basicPublish("", "shared", properties.build(), "rabbit".getBytes(UTF_8));
+        String url = "amqp://" + shop.node().address("amqp") + "?jms.populateJMSXUserID=true";
+        Session session = clients.keep(new JmsConnectionFactory(shop.name(), shop.key(), url).createConnection())
+                .createSession();
+        session.createProducer(session.createQueue("amqp/shared")).send(session.createTextMessage("jms"));
+        // SQS does not send to a stream, but a redrive or an application can pass its messages on.
+        define(shop, "amqp/q", "'form':'work'");
+        SqsClient sqs = clients.keep(shop.sqs("amqp", shop.httpPort()));
+        String queueUrl = sqs.getQueueUrl(ask -> ask.queueName("q")).queueUrl();
+        sqs.sendMessage(ask -> ask.queueUrl(queueUrl).messageBody("sqs"));
+        Message fromSqs = read(shop, "amqp/q", 1).getFirst();
+        shop.connect().publisher("amqp").publish("shared", fromSqs).join();
+
+        List<String> originals = origins(read(shop, "amqp/shared", 3));
+        List<String> copies = origins(read(billing, "amqp/copy", 3));
+        assertThat(originals).allMatch(origin -> origin.contains(shop.name()) || origin.contains("SLQ"));
+        assertThat(copies).noneMatch(origin -> origin.contains(shop.name()) || origin.contains("SLQ"));
+        assertThat(copies).anyMatch(origin -> origin.contains("checkout"));
+    }
+
+    private static List<Message> read(Account tenant, String queue, int count) throws IOException {
+        List<Message> messages = new CopyOnWriteArrayList<>();
+        ConsumerOptions options = queue.equals(ClientsOfEachKind.QUEUE)
+                ? ConsumerOptions.DEFAULT
+                : ConsumerOptions.DEFAULT.withStart(StartPosition.EARLIEST);
+        tenant.connect().consumer(queue, options, got -> messages.add(got.toMessage()));
+        Eventually.gets(() -> messages.size() >= count);
+        return messages;
+    }
+
+    private static List<String> origins(List<Message> messages) {
+        return messages.stream()
+                .map(message -> new String(message.origin().metadata(), ISO_8859_1))
+                .toList();
     }
 
     @Test
