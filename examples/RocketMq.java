@@ -7,6 +7,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
@@ -31,6 +32,7 @@ public final class RocketMq {
         consumer.setNamesrvAddr(args[0]);
         consumer.setAwaitTerminationMillisWhenShutdown(5_000); // The last offset is committed before the end.
         consumer.setMqClientApiTimeout(10_000);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET); // The message is older.
         consumer.subscribe("Placed", "*");
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             System.out.println("received " + new String(messages.get(0).getBody(), StandardCharsets.UTF_8));

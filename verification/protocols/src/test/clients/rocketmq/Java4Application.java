@@ -1,5 +1,6 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -83,11 +84,12 @@ final class Java4Application {
                 "filters", Java4Application::filtersByTagsAndSql,
                 "ordered", Java4Application::keepsOrderThroughFailures,
                 "broadcast", Java4Application::broadcasts,
+                "topics", Java4Application::createsItsTopicAndFindsMessages,
                 "pull", Java4Application::resumesAtItsCommit,
                 "delay", Java4Application::delays,
                 "retries", Java4Application::retriesAndDeadLetters,
                 "transactions", Java4Application::answersChecks);
-        // The first send loads the client's classes, which a loaded machine cannot do eight times within 3 s.
+        // The first send loads the client's classes, which a loaded machine cannot do nine times within 3 s.
         run(arguments, "first", application -> application.producer.fetchPublishMessageQueues("first"));
         List<Thread> threads = new ArrayList<>();
         scenarios.forEach((name, scenario) -> threads.add(new Thread(() -> run(arguments, name, scenario))));
@@ -185,6 +187,7 @@ final class Java4Application {
             // One process runs both.
             consumer.setInstanceName("instance-" + i);
             consumer.setMessageModel(MessageModel.BROADCASTING);
+            consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
             consumer.subscribe(topic, "*");
             start(consumer, inboxes.get(i));
             Map<?, ?> assigned =
@@ -198,6 +201,20 @@ final class Java4Application {
         for (BlockingQueue<MessageExt> inbox : inboxes) {
             expectBodies(inbox, "a", "b");
         }
+    }
+
+    private void createsItsTopicAndFindsMessages() throws Exception {
+        producer.createTopic(producer.getCreateTopicKey(), topic, 2);
+        expect(2, producer.fetchPublishMessageQueues(topic).size());
+        SendResult sent = producer.send(new Message(topic, "", "order-1", "old".getBytes(UTF_8)));
+        expect("old", body(producer.viewMessage(topic, sent.getOffsetMsgId())));
+        expect("old", body(producer.queryMessage(topic, "order-1", 1, 0, Long.MAX_VALUE).getMessageList().get(0)));
+        consume(topic, consumer -> {
+            consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
+            consumer.subscribe(topic, "*");
+        });
+        producer.send(message("new"), sent.getMessageQueue());
+        expect(sent.getQueueOffset() + 1, next(received).getQueueOffset());
     }
 
     private void resumesAtItsCommit() throws Exception {
@@ -261,8 +278,23 @@ final class Java4Application {
         return copy;
     }
 
+    /** The producer that is asked has never named a topic. */
     private void answersChecks() throws Exception {
         BlockingQueue<MessageExt> checked = new LinkedBlockingQueue<>();
+        TransactionMQProducer transacting = startTransacting("first", checked);
+        transacting.sendMessageInTransaction(message("rolled-back"), LocalTransactionState.ROLLBACK_MESSAGE);
+        transacting.sendMessageInTransaction(message("committed"), LocalTransactionState.COMMIT_MESSAGE);
+        consume(topic, consumer -> consumer.subscribe(topic, "*"));
+        expectBodies(received, "committed");
+        transacting.sendMessageInTransaction(message("open"), LocalTransactionState.UNKNOW);
+        transacting.shutdown();
+        startTransacting("restarted", checked);
+        expectBodies(received, "open");
+        expectBodies(checked, "open");
+    }
+
+    private TransactionMQProducer startTransacting(String instance, BlockingQueue<MessageExt> checked)
+            throws MQClientException {
         TransactionMQProducer transacting = new TransactionMQProducer(topic, signer);
         configure(transacting);
         transacting.setTransactionListener(new TransactionListener() {
@@ -277,13 +309,10 @@ final class Java4Application {
                 return LocalTransactionState.COMMIT_MESSAGE;
             }
         });
+        transacting.setInstanceName(instance);
+        transacting.setHeartbeatBrokerInterval(2_000);
         transacting.start();
-        transacting.sendMessageInTransaction(message("open"), LocalTransactionState.UNKNOW);
-        transacting.sendMessageInTransaction(message("rolled-back"), LocalTransactionState.ROLLBACK_MESSAGE);
-        transacting.sendMessageInTransaction(message("committed"), LocalTransactionState.COMMIT_MESSAGE);
-        consume(topic, consumer -> consumer.subscribe(topic, "*"));
-        expectBodies(received, "committed", "open");
-        expectBodies(checked, "open");
+        return transacting;
     }
 
     private interface Subscription {
@@ -293,6 +322,7 @@ final class Java4Application {
     private DefaultMQPushConsumer consumer(String group) {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, signer, new AllocateMessageQueueAveragely());
         configure(consumer);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         return consumer;
     }
 

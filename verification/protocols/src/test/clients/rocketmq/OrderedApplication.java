@@ -1,5 +1,6 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -102,6 +103,7 @@ final class OrderedApplication {
         consumer.setNamesrvAddr(address);
         consumer.setMqClientApiTimeout(TIMEOUT_MS);
         consumer.setHeartbeatBrokerInterval(HEARTBEAT_MS);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "*");
         consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
             messages.forEach(message -> process(name, new String(message.getBody(), UTF_8)));

@@ -25,6 +25,12 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
     public static final String ROCKETMQ_MARK = "rocketmq.topic";
 
     /**
+     * The label of a stream whose number of queues a client of RocketMQ has chosen. The value {@code 2/4} means that
+     * its producers write to two partitions for as long as the stream has four.
+     */
+    public static final String ROCKETMQ_QUEUES = "rocketmq.queues";
+
+    /**
      * The label of a retry or dead-letter topic that a client of RocketMQ or Pulsar has created by using it. Only such
      * a topic can expire. A file that leaves the label out removes it.
      */
@@ -132,6 +138,9 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
             if (address.contains("/retry.")) {
                 kept.options.add(QueueOption.KEEP_UNACKED.label());
             }
+        }
+        if (labels.containsKey(ROCKETMQ_QUEUES) && !fileLabels.contains(ROCKETMQ_QUEUES)) {
+            kept.labels.add(ROCKETMQ_QUEUES);
         }
         if (address.equals("mqtt/topics") && options.get(QueueOption.KEY_SYNTAX) == KeySyntax.MQTT) {
             kept.options.addAll(labelsOf(QueueOption.FORM, QueueOption.KEY_SYNTAX));

@@ -10,7 +10,6 @@ import io.sluice.metrics.SettingScope;
 import io.sluice.metrics.SettingTable;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +21,6 @@ final class ClientSettings {
     private static final SettingScope REQUEST_FIELDS = SettingTable.ROCKETMQ.scope("request field");
     private static final SettingScope PROPERTIES = SettingTable.ROCKETMQ.scope("message property");
     private static final GroupOptions OPTIONS = new GroupOptions(SettingTable.ROCKETMQ);
-
-    private static final String DEFAULT_QUEUES = Integer.toString(Topics.NEW_PARTITIONS);
-
-    /** RocketMQ too gives a new consumer group the messages that were sent just before it joined. */
-    private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(1);
 
     private final RocketLink link;
     private final Topics topics;
@@ -40,42 +34,41 @@ final class ClientSettings {
         this.topics = topics;
     }
 
-    /** Returns whether a consumer of a heartbeat wants a new group to skip the existing messages. */
-    static boolean startsAtEnd(JsonBody consumer) {
-        return "CONSUME_FROM_LAST_OFFSET".equals(consumer.json().getValue("consumeFromWhere"));
-    }
-
     /** Checks one consumer of a heartbeat. Its own fields are reported for the first topic that it may consume. */
     void checkConsumer(JsonBody consumer) {
-        // A broadcasting consumer stores its own offsets, and so chooses its start itself.
-        boolean broadcasts = "BROADCASTING".equals(consumer.json().getValue("messageModel"));
+        boolean obeysStart = topics.followsDefaults() || GroupStart.broadcasts(consumer);
         boolean isFirst = true;
         for (JsonBody subscription : consumer.objects("subscriptionDataSet")) {
             String topic = subscription.text("topic");
             if (!Topics.isRetry(topic) && topics.permissions().mayConsume(topics.home, Topics.queueOf(topic))) {
-                checkFields(subscription, topic, broadcasts);
+                checkFields(subscription, topic, obeysStart);
                 if (isFirst) {
-                    checkFields(consumer, topic, broadcasts);
+                    checkFields(consumer, topic, obeysStart);
                 }
                 isFirst = false;
             }
         }
     }
 
-    private void checkFields(JsonBody part, String topic, boolean broadcasts) {
+    private void checkFields(JsonBody part, String topic, boolean obeysStart) {
         for (Map.Entry<String, Object> field : part.json()) {
             Object value = field.getValue();
-            boolean isOwnStart = broadcasts && field.getKey().equals("consumeFromWhere");
-            if (value != null && !value.equals(false) && !isOwnStart) {
+            boolean isObeyed = obeysStart && field.getKey().equals("consumeFromWhere");
+            if (value != null && !value.equals(false) && !isObeyed) {
                 report(HEARTBEAT_FIELDS.ignored(field.getKey(), value), topic);
             }
         }
     }
 
-    /** Checks the time of the message at which a new group begins, although it has asked to begin at the end. */
-    void checkStart(Topic topic, long firstMessageMs) {
-        if (firstMessageMs >= 0 && link.loop.node.nowMs().getAsLong() - firstMessageMs > RECENT_MS) {
-            report(HEARTBEAT_FIELDS.ignored("CONSUME_FROM_LAST_OFFSET with old messages"), topic.name());
+    /** A new group of an older tenant has asked to begin at the end, but gets old messages. */
+    void reportStartAtEnd(Topic topic) {
+        report(HEARTBEAT_FIELDS.ignored("CONSUME_FROM_LAST_OFFSET with old messages"), topic.name());
+    }
+
+    /** Checks the topic of a send that asks for another number of queues than the default. */
+    void checkQueueCount(Topic topic) {
+        if (topic.writeQueues() == Topics.NEW_PARTITIONS) {
+            report(REQUEST_FIELDS.ignored("defaultTopicQueueNums other than 4"), topic.name());
         }
     }
 
@@ -89,15 +82,9 @@ final class ClientSettings {
             hasCheckedSend = true;
             checkHeader(request.command(), name);
         }
-        if (topic == null || topic.partitions() == Topics.NEW_PARTITIONS) {
-            // Older releases of the Go client send 0 with every batch.
-            String queues = request.queuesOfNewTopic(DEFAULT_QUEUES);
-            if (!queues.equals(DEFAULT_QUEUES) && !queues.equals("0")) {
-                report(REQUEST_FIELDS.ignored("defaultTopicQueueNums other than 4"), name);
-            }
-            if (!request.templateTopic(Topics.TEMPLATE).equals(Topics.TEMPLATE)) {
-                report(REQUEST_FIELDS.ignored("createTopicKey"), name);
-            }
+        if ((topic == null || topic.partitions() == Topics.NEW_PARTITIONS)
+                && !request.templateTopic(Topics.TEMPLATE).equals(Topics.TEMPLATE)) {
+            report(REQUEST_FIELDS.ignored("createTopicKey"), name);
         }
         for (RocketMessage message : messages) {
             for (String property : message.properties().keySet()) {
@@ -118,7 +105,7 @@ final class ClientSettings {
         OPTIONS.report(link.core, topic.home(), topic.queue(), topic.first().options());
     }
 
-    private void checkHeader(Command request, String topic) {
+    void checkHeader(Command request, String topic) {
         request.fields().forEach((name, value) -> {
             if (value != null && !value.isEmpty() && !SendRequest.isShortName(name)) {
                 report(REQUEST_FIELDS.ignored(name), topic);

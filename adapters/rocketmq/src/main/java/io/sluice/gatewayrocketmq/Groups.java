@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +41,7 @@ final class Groups {
     private final Map<String, Use> uses = new HashMap<>(2);
 
     /** One consumer group that the connection uses. @param filters by topic */
-    private record Use(
-            GroupChannel channel, Map<String, MessageFilter> filters, HeapCharge heap, AtomicBoolean startsAtEnd) {}
+    private record Use(GroupChannel channel, Map<String, MessageFilter> filters, HeapCharge heap, GroupStart start) {}
 
     Groups(RocketLink link, Topics topics) {
         this.link = link;
@@ -55,10 +53,8 @@ final class Groups {
         return use(group).channel;
     }
 
-    /** Returns whether the latest heartbeat wants the group to skip the messages that are older than the group. */
-    boolean startsAtEnd(String group) {
-        Use use = uses.get(group);
-        return use != null && use.startsAtEnd.get();
+    GroupStart start(String group) {
+        return use(group).start;
     }
 
     private Use use(String group) {
@@ -85,7 +81,11 @@ final class Groups {
                 link.loop.services,
                 new GroupChannel.Address(topics.tenantId(), topics.home, group, link.wire.remoteHost()),
                 () -> link.tell(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", group), new byte[0]));
-        use = new Use(channel, new HashMap<>(2), link.core.heap().part(GROUP_HEAP_BYTES), new AtomicBoolean());
+        use = new Use(
+                channel,
+                new HashMap<>(2),
+                link.core.heap().part(GROUP_HEAP_BYTES),
+                new GroupStart(link, topics, settings, channel));
         uses.put(group, use);
         return use;
     }
@@ -95,6 +95,7 @@ final class Groups {
         if (use != null && use.channel.isIdle()) {
             uses.remove(group);
             use.heap.close();
+            use.start.close();
         }
     }
 
@@ -105,7 +106,6 @@ final class Groups {
             String group = consumer.text("groupName");
             Use use = use(group);
             use.filters.clear();
-            use.startsAtEnd.set(ClientSettings.startsAtEnd(consumer));
             use.heap.set(GROUP_HEAP_BYTES);
             List<GroupChannel.SqlFilter> sql = new ArrayList<>();
             for (JsonBody subscription : consumer.objects("subscriptionDataSet")) {
@@ -124,6 +124,7 @@ final class Groups {
             }
             settings.checkConsumer(consumer);
             joined.add(use.channel.join(client, sql, WAIT_MS));
+            joined.add(use.start.heartbeat(consumer));
         }
         return link.loop.within(WAIT_MS, Future.all(joined).map(Response.OK));
     }

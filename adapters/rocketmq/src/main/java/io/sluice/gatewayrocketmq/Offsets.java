@@ -13,6 +13,8 @@ import io.sluice.protocol.ErrorCode;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
 
 /**
  * Serves the requests about offsets of one connection. Clients count from 0, and streams from 1. Methods throw
@@ -42,64 +44,48 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         int partition = request.integer("queueId", -1);
         long offset = request.number("commitOffset");
         if (topic != null && offset >= 0) {
-            String queue = topic.address(partition).queue();
+            CommittedOffset committed = committed(link, topic, topic.existing(partition), offset);
             groups.settings.checkCommit(topic);
-            channel.commit(
-                    new CommittedOffset(
-                            queue,
-                            partition,
-                            topic.id(),
-                            offset,
-                            /* leaderEpoch= */ -1,
-                            link.loop.node.nowMs().getAsLong(),
-                            /* brokerId= */ 0,
-                            ""),
-                    delayMs);
+            channel.commit(committed, delayMs);
         }
         return channel;
     }
 
-    /**
-     * Serves QUERY_CONSUMER_OFFSET. As in RocketMQ, a group without an offset gets 0 while the partition has its first
-     * message. Otherwise a consumer that starts at the end would skip what was sent just before it joined.
-     */
+    static CommittedOffset committed(RocketLink link, Topic topic, int partition, long offset) {
+        long nowMs = link.loop.node.nowMs().getAsLong();
+        return new CommittedOffset(
+                topic.queue(), partition, topic.id(), offset, /* leaderEpoch= */ -1, nowMs, /* brokerId= */ 0, "");
+    }
+
+    /** Serves QUERY_CONSUMER_OFFSET. For a partition without an offset, see {@link GroupStart}. */
     Future<Response> query(Command request) {
         String name = request.text("topic");
         int partition = request.integer("queueId", -1);
-        boolean beginsAtZero = Boolean.parseBoolean(request.text("setZeroIfNotFound", "true"));
+        boolean wantsStart = Boolean.parseBoolean(request.text("setZeroIfNotFound", "true"));
         topics.requireConsume(name);
-        Response none = Response.of(ResponseCode.QUERY_NOT_FOUND, "the consumer group has no offset in this queue");
-        Response zero = beginsAtZero ? Response.of("offset", 0) : none;
-        Future<Response> response = groups.channel(request.text("consumerGroup"))
-                .offset(Topics.queueOf(name), partition, QUERY_WAIT_MS)
-                .compose(stored -> {
+        GroupChannel channel = groups.channel(request.text("consumerGroup"));
+        GroupStart start = groups.start(request.text("consumerGroup"));
+        Future<OptionalLong> offset = start.afterHeartbeat(name)
+                .compose(placed -> channel.offset(Topics.queueOf(name), partition, QUERY_WAIT_MS))
+                .compose(progress -> {
                     // This node may not have heard of the topic yet.
                     Topic topic = topics.find(name);
-                    if (stored.isPresent()
-                            && (topic == null
-                                    ? !hasExpired(name, stored.get())
-                                    : topic.id() == stored.get().topicId())) {
-                        return Future.succeededFuture(
-                                Response.of("offset", stored.get().offset()));
+                    CommittedOffset stored = progress.offset();
+                    if (stored != null
+                            && (topic == null ? !hasExpired(name, stored) : topic.id() == stored.topicId())) {
+                        return Future.succeededFuture(OptionalLong.of(stored.offset()));
+                    } else if (!wantsStart) {
+                        return Future.succeededFuture(OptionalLong.empty());
                     }
-                    return topic == null || !beginsAtZero
-                            ? Future.succeededFuture(zero)
-                            : hasFirstMessage(topic, partition, request.text("consumerGroup"))
-                                    .map(has -> has ? zero : none);
+                    return topic == null
+                            ? Future.succeededFuture(OptionalLong.of(0))
+                            : start.in(topic, partition, progress.hasRead());
                 });
-        return link.loop.within(QUERY_WAIT_MS, response);
-    }
-
-    /** Also reports a group that wants to begin at the end, but will get old messages. */
-    private Future<Boolean> hasFirstMessage(Topic topic, int partition, String group) {
-        return find(topic, partition, StreamReader.NO_TIME).map(place -> {
-            boolean hasFirst = place.firstOffset() <= 1;
-            if (hasFirst && place.stableOffset() > 1 && groups.startsAtEnd(group) && !Topics.isRetry(topic.name())) {
-                find(topic, partition, /* timeMs= */ 0)
-                        .onSuccess(first -> groups.settings.checkStart(topic, first.timeMs()));
-            }
-            return hasFirst;
-        });
+        return link.loop
+                .within(QUERY_WAIT_MS, offset)
+                .map(found -> found.isPresent()
+                        ? Response.of("offset", found.getAsLong())
+                        : Response.of(ResponseCode.QUERY_NOT_FOUND, "the consumer group has no offset in this queue"));
     }
 
     /** Returns whether a missing topic is a deleted retry topic. Its offset would skip messages of the next one. */
@@ -122,7 +108,7 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         long timeMs = byTime
                 ? Math.max(0, Math.min(request.number("timestamp"), Long.MAX_VALUE - 1)) + (wantsLast ? 1 : 0)
                 : code == RequestCode.GET_EARLIEST_MSG_STORETIME ? 0 : StreamReader.NO_TIME;
-        Future<OffsetInfo> found = find(topics.get(name), request.integer("queueId", -1), timeMs);
+        Future<OffsetInfo> found = find(link, topics.get(name), request.integer("queueId", -1), timeMs);
         return link.loop.within(Groups.WAIT_MS, found).map(place -> switch (code) {
             case RequestCode.GET_MIN_OFFSET -> Response.of("offset", place.firstOffset() - 1);
             case RequestCode.GET_MAX_OFFSET -> Response.of("offset", place.stableOffset() - 1);
@@ -131,7 +117,23 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         });
     }
 
-    private Future<OffsetInfo> find(Topic topic, int partition, long timeMs) {
+    /** Returns the first offset and the end of each partition. */
+    static Future<List<OffsetInfo>> findAll(RocketLink link, Topic topic) {
+        return findAll(link, topic, StreamReader.NO_TIME);
+    }
+
+    /** Searches each partition for the time. */
+    static Future<List<OffsetInfo>> findAll(RocketLink link, Topic topic, long timeMs) {
+        List<StreamReader.Search> searches = IntStream.range(0, topic.partitions())
+                .mapToObj(partition -> new StreamReader.Search(topic.address(partition), timeMs))
+                .toList();
+        return link.core
+                .streams()
+                .searchOffsets(searches)
+                .map(places -> places.stream().map(Offsets::reached).toList());
+    }
+
+    static Future<OffsetInfo> find(RocketLink link, Topic topic, int partition, long timeMs) {
         return link.core
                 .streams()
                 .searchOffsets(List.of(new StreamReader.Search(topic.address(partition), timeMs)))

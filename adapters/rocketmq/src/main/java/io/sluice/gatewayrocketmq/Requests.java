@@ -47,6 +47,8 @@ final class Requests {
     private final Transactions transactions;
     private final Sends sends;
     private final SendBacks sendBacks;
+    private final QueueCounts counts;
+    private final Lookups lookups;
 
     private @Nullable Promise<Void> stored;
     private int pullCount;
@@ -62,11 +64,19 @@ final class Requests {
         this.offsets = new Offsets(link, topics, groups);
         this.pulls = new Pulls(link, topics, groups, offsets, codec);
         this.transactions = new Transactions(link, topics, codec);
-        this.sends = new Sends(link, topics, groups, transactions, codec);
+        this.counts = new QueueCounts(link, topics, groups.settings);
+        this.sends = new Sends(link, topics, groups, transactions, counts, codec);
+        this.lookups = new Lookups(link, topics, codec);
         this.sendBacks = new SendBacks(link, topics, sends);
     }
 
-    static boolean isPull(Command request) {
+    static boolean returnsMessages(Command request) {
+        return isPull(request)
+                || request.code() == RequestCode.QUERY_MESSAGE
+                || request.code() == RequestCode.VIEW_MESSAGE_BY_ID;
+    }
+
+    private static boolean isPull(Command request) {
         return request.code() == RequestCode.PULL_MESSAGE || request.code() == RequestCode.LITE_PULL_MESSAGE;
     }
 
@@ -195,6 +205,9 @@ final class Requests {
         }
         return switch (request.code()) {
             case RequestCode.GET_ROUTEINFO_BY_TOPIC -> topics.route(request.text("topic"));
+            case RequestCode.UPDATE_AND_CREATE_TOPIC -> counts.createTopic(request);
+            case RequestCode.VIEW_MESSAGE_BY_ID -> lookups.view(request);
+            case RequestCode.QUERY_MESSAGE -> lookups.query(request);
             case RequestCode.HEART_BEAT -> heartbeat(request.json());
             case RequestCode.UNREGISTER_CLIENT -> unregister(request);
             case RequestCode.GET_CONSUMER_LIST_BY_GROUP -> groups.members(request.text("consumerGroup"));
@@ -208,8 +221,7 @@ final class Requests {
                 throw new Declined(
                         ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                         "Sluice does not serve request " + request.code()
-                                + ": use its admin API for administration and message queries,"
-                                + " and neither POP nor replies");
+                                + ": use its admin API for administration, and neither POP nor replies");
         };
     }
 
@@ -244,6 +256,7 @@ final class Requests {
         if (request.isOneWay()
                 || request.code() == RequestCode.GET_ROUTEINFO_BY_TOPIC
                 || request.code() == RequestCode.CONSUMER_SEND_MSG_BACK
+                || request.code() == RequestCode.QUERY_MESSAGE
                 || (!passes && !isSend(request))) {
             link.report(declined.remark);
         }

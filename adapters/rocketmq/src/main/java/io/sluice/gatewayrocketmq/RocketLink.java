@@ -39,6 +39,12 @@ final class RocketLink extends SocketAdapterClient {
     /** The first two bytes that a TLS client sends. */
     private static final int TLS_HANDSHAKE = 0x1603;
 
+    /** The first four bytes that an HTTP/2 client sends: "PRI ". */
+    private static final int HTTP2_PREFACE = 0x50524920;
+
+    private static final String INSTEAD_OF_GRPC =
+            "replace the gRPC client rocketmq-client-java by the Remoting client rocketmq-client";
+
     final RocketLoop loop;
 
     /** Null before the login. */
@@ -66,12 +72,17 @@ final class RocketLink extends SocketAdapterClient {
         }
         int size = bytes.getInt(bytes.readerIndex());
         if (size >>> Short.SIZE == TLS_HANDSHAKE && requests == null) {
-            disconnect("the client began TLS at the plain port: connect to rocketmq.tlsPort");
+            // The gRPC clients use TLS by default.
+            disconnect("the client began TLS at the plain port: connect to rocketmq.tlsPort, and if you use gRPC, "
+                    + INSTEAD_OF_GRPC);
+            return 0;
+        } else if (size == HTTP2_PREFACE && requests == null) {
+            disconnect("the client uses gRPC, which Sluice does not serve: " + INSTEAD_OF_GRPC);
             return 0;
         }
         long frameBytes = Integer.BYTES + (long) size;
         if (frameBytes < CommandCodec.headBytes(bytes) || frameBytes > Integer.MAX_VALUE) {
-            disconnect("the client uses another protocol than Remoting; gRPC clients are not supported");
+            disconnect("the client uses another protocol than Remoting: connect with rocketmq-client");
             return 0;
         } else if (requests == null) {
             return frameBytes <= Wire.MAX_BYTES_BEFORE_LOGIN || admitsLargeLogin(bytes, (int) frameBytes)
@@ -315,7 +326,7 @@ final class RocketLink extends SocketAdapterClient {
 
     void respond(Command request, Response response) {
         if (!request.isOneWay()) {
-            write(response.to(request), response.body().length > 0 && Requests.isPull(request));
+            write(response.to(request), response.body().length > 0 && Requests.returnsMessages(request));
         }
         response.room().sent();
     }

@@ -56,17 +56,25 @@ final class Sends {
     private final Topics topics;
     private final Groups groups;
     private final Transactions transactions;
+    private final QueueCounts counts;
     private final MessageCodec codec;
     private final AppendLanes lanes;
     private final SocketWait socketWait;
     private final DeferredPublisher deferred;
     private final byte[] bornHost;
 
-    Sends(RocketLink link, Topics topics, Groups groups, Transactions transactions, MessageCodec codec) {
+    Sends(
+            RocketLink link,
+            Topics topics,
+            Groups groups,
+            Transactions transactions,
+            QueueCounts counts,
+            MessageCodec codec) {
         this.link = link;
         this.topics = topics;
         this.groups = groups;
         this.transactions = transactions;
+        this.counts = counts;
         this.codec = codec;
         this.socketWait = new SocketWait(link.loop::nowMs);
         this.lanes = new AppendLanes(link.gateway, this::pauseInput);
@@ -156,7 +164,9 @@ final class Sends {
         Future<String> chosen = Topics.isRetry(name)
                 ? retryTarget(name, messages.get(0), request.maxRetries())
                 : Future.succeededFuture(name);
-        Future<Topic> found = chosen.compose(each -> topics.targetOf(messages.get(0), each));
+        int queueCount = request.queuesOfNewTopic(Topics.NEW_PARTITIONS);
+        Future<Topic> found = chosen.compose(each -> topics.targetOf(messages.get(0), each))
+                .compose(topic -> counts.forSend(topic, queueCount));
         if (!found.failed()) {
             groups.settings.checkSend(request, messages, found.result());
         }
@@ -205,9 +215,10 @@ final class Sends {
     }
 
     private Future<Response> store(Topic topic, Target target, List<RocketMessage> messages, boolean isDead) {
+        // The producer's route may be older than a lower number of queues.
         int partition = target.partition < 0 || isDead
-                ? ThreadLocalRandom.current().nextInt(topic.partitions())
-                : target.partition;
+                ? ThreadLocalRandom.current().nextInt(topic.writeQueues())
+                : topic.existing(target.partition) % topic.writeQueues();
         RocketMessage first = messages.get(0);
         Map<String, String> fields = new HashMap<>();
         fields.put("queueId", Integer.toString(partition));

@@ -3,15 +3,20 @@ package io.sluice.gatewayrocketmq;
 import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A stream as a topic, at one moment. RocketMQ calls a partition a queue. Immutable. */
 record Topic(String name, TenantView tenant, String home, String queue, QueueView first) {
+    private static final Pattern QUEUES_LABEL = Pattern.compile("([1-9][0-9]{0,2})/([0-9]{1,3})");
+
     /** Returns an id that changes when the topic is created again. */
     long id() {
         return first.lastingId();
@@ -19,6 +24,20 @@ record Topic(String name, TenantView tenant, String home, String queue, QueueVie
 
     int partitions() {
         return first.partitions();
+    }
+
+    /** Returns how many of the partitions, from the first, get the sends of RocketMQ's producers. */
+    int writeQueues() {
+        String label = first.labels().get(ClientDeclaration.ROCKETMQ_QUEUES);
+        Matcher counts = label == null ? null : QUEUES_LABEL.matcher(label);
+        return counts != null && counts.matches() && Integer.parseInt(counts.group(2)) == partitions()
+                ? Math.min(Integer.parseInt(counts.group(1)), partitions())
+                : partitions();
+    }
+
+    /** Returns the value of the label from which {@link #writeQueues} reads. */
+    static String queuesLabel(int writeQueues, int partitions) {
+        return writeQueues + "/" + partitions;
     }
 
     /** Addresses the topic as a whole. */

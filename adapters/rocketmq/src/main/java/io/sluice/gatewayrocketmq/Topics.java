@@ -11,6 +11,7 @@ import io.sluice.metrics.SettingScope;
 import io.sluice.metrics.SettingTable;
 import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueAddress;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,15 +51,18 @@ final class Topics {
     /** A topic has no limit on its number of messages, but a stream needs one. */
     private static final long ENDLESS_MESSAGES = 1_000_000_000_000L;
 
-    private static final int CREATE_WAIT_MS = 10_000;
+    static final int CREATE_WAIT_MS = 10_000;
 
     /** Clients wait three seconds for a route. */
     private static final int ROUTE_WAIT_MS = 2_000;
 
-    /** The topic whose route RocketMQ's producers use for a topic that does not exist. */
+    /** The topic from whose route producers learn the broker's address before they have named a topic. */
     static final String TEMPLATE = "TBW102";
 
-    private static final int READ_AND_WRITE = 6;
+    /** The default name of a cluster, which applications pass to {@code createTopic} in place of the template. */
+    private static final String DEFAULT_CLUSTER = "DefaultCluster";
+
+    static final int READ_AND_WRITE = 6;
 
     private static final SettingScope OPTIONS = SettingTable.ROCKETMQ.scope("queue option");
 
@@ -122,6 +127,15 @@ final class Topics {
 
     void requireConsume(String topic) {
         require(permissions().mayConsume(home, queueOf(topic)), "consume", topic);
+    }
+
+    void requireManage(String topic) {
+        require(permissions().mayManage(home, queueOf(topic)), "manage", topic);
+    }
+
+    /** Returns whether the tenant is newer than the effect of the client settings that have a default. */
+    boolean followsDefaults() {
+        return link.loop.node.directory().wasCreatedWith(tenantId(), FormatFeature.ROCKETMQ_DEFAULTS);
     }
 
     /** Requires any permission for the topic. */
@@ -242,7 +256,7 @@ final class Topics {
         if (topic != null || name.equals(TEMPLATE) || !permissions().mayManage(home, queueOf(name))) {
             return Future.succeededFuture(topic == null ? get(name) : topic);
         }
-        QueueCreation creation = creationOf(name, keepsUnacked);
+        QueueCreation creation = creationOf(name, keepsUnacked, /* chosenQueues= */ 0);
         Future<Topic> created = link.loop
                 .control
                 .run(link.gateway, queueOf(name), CREATE_WAIT_MS, () -> create(name, creation))
@@ -271,16 +285,20 @@ final class Topics {
         return isForFailures(name) ? 1 : NEW_PARTITIONS;
     }
 
-    private QueueCreation creationOf(String name, boolean keepsUnacked) {
+    /** @param chosenQueues 0 unless the client has chosen the number of queues */
+    QueueCreation creationOf(String name, boolean keepsUnacked, int chosenQueues) {
         QueueAddress address = new QueueAddress(home, queueOf(name));
         Map<String, @Nullable String> labels = new HashMap<>(Map.of(ClientDeclaration.ROCKETMQ_MARK, "created"));
-        if (isForFailures(name)) {
+        if (isForFailures(name) && chosenQueues == 0) {
             labels.put(ClientDeclaration.RETRY_TOPIC, "created");
+        }
+        if (chosenQueues > 0) {
+            labels.put(ClientDeclaration.ROCKETMQ_QUEUES, Topic.queuesLabel(chosenQueues, chosenQueues));
         }
         Map<String, Object> options = new HashMap<>();
         options.put(QueueOption.FORM.label(), GroupForm.STREAM.label());
         options.put(QueueOption.ALIAS.label(), MappedNames.alias(plainName(name)));
-        options.put(QueueOption.PARTITIONS.label(), (long) newPartitions(name));
+        options.put(QueueOption.PARTITIONS.label(), (long) (chosenQueues > 0 ? chosenQueues : newPartitions(name)));
         options.put(QueueOption.MAX_MESSAGES.label(), ENDLESS_MESSAGES);
         options.put(QueueOption.MAX_AGE_MS.label(), NEW_RETENTION_MS);
         if (keepsUnacked) {
@@ -301,40 +319,34 @@ final class Topics {
      * a queue. A topic whose creation is slow gets its route early, since sends and pulls wait for it.
      */
     Future<Response> route(String name) {
-        if (name.equals(TEMPLATE)
-                || (isRetry(name)
-                        && !permissions().mayConsume(home, queueOf(name))
-                        && !permissions().mayPublish(home, queueOf(name)))) {
-            // Clients ask for these routes by themselves, so the refusal is no event.
+        if (name.equals(TEMPLATE) || (name.equals(DEFAULT_CLUSTER) && streamOf(name) == null)) {
+            // It has no queues, so a producer does not take it for the route of a topic that is missing.
+            return Future.succeededFuture(route(/* readQueues= */ 0, /* writeQueues= */ 0));
+        } else if (isRetry(name)
+                && !permissions().mayConsume(home, queueOf(name))
+                && !permissions().mayPublish(home, queueOf(name))) {
+            // Clients ask for this route by themselves, so the refusal is no event.
             return Future.succeededFuture(Response.of(ResponseCode.TOPIC_NOT_EXIST, "this key cannot use the topic"));
         }
         requireAny(name);
-        Future<Integer> partitions = isRetry(name) && find(name) == null
-                ? Future.succeededFuture(1)
-                : getOrCreate(name).map(Topic::partitions);
-        return link.loop
-                .within(ROUTE_WAIT_MS, partitions, () -> Future.succeededFuture(newPartitions(name)))
-                .map(count -> {
-                    JsonObject broker = JsonObject.of(
-                            "brokerAddrs", JsonObject.of("0", link.address()), "brokerName", BROKER, "cluster", BROKER);
-                    JsonObject queues = JsonObject.of(
-                            "brokerName",
-                            BROKER,
-                            "perm",
-                            READ_AND_WRITE,
-                            "readQueueNums",
-                            count,
-                            "writeQueueNums",
-                            count,
-                            "topicSysFlag",
-                            0);
-                    return Response.of(JsonObject.of(
-                            "brokerDatas",
-                            JsonArray.of(broker),
-                            "filterServerTable",
-                            new JsonObject(),
-                            "queueDatas",
-                            JsonArray.of(queues)));
-                });
+        Supplier<Future<Response>> early =
+                () -> Future.succeededFuture(route(newPartitions(name), newPartitions(name)));
+        if (isRetry(name) && find(name) == null) {
+            return early.get();
+        }
+        return link.loop.within(
+                ROUTE_WAIT_MS, getOrCreate(name).map(topic -> route(topic.partitions(), topic.writeQueues())), early);
+    }
+
+    private Response route(int readQueues, int writeQueues) {
+        JsonObject broker = JsonObject.of(
+                "brokerAddrs", JsonObject.of("0", link.address()), "brokerName", BROKER, "cluster", BROKER);
+        JsonObject queues = JsonObject.of("brokerName", BROKER, "perm", READ_AND_WRITE)
+                .put("readQueueNums", readQueues)
+                .put("writeQueueNums", writeQueues)
+                .put("topicSysFlag", 0);
+        return Response.of(JsonObject.of("brokerDatas", JsonArray.of(broker))
+                .put("filterServerTable", new JsonObject())
+                .put("queueDatas", JsonArray.of(queues)));
     }
 }

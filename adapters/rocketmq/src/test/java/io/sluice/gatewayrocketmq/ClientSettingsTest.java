@@ -26,7 +26,9 @@ class ClientSettingsTest {
     }
 
     @Test
-    void reportsAStartByTimeAndAFilterClass() {
+    void reportsAStartByTimeOfAnOlderTenantAndAFilterClass() {
+        heartbeat("CLUSTERING", "CONSUME_FROM_TIMESTAMP", /* hasFilterClass= */ false);
+        rig.node.tenants.createdFormat = 6;
         heartbeat("CLUSTERING", "CONSUME_FROM_FIRST_OFFSET", /* hasFilterClass= */ false);
         heartbeat("BROADCASTING", "CONSUME_FROM_TIMESTAMP", /* hasFilterClass= */ false);
         assertThat(rig.node.ignoredSettings()).isEmpty();
@@ -38,6 +40,7 @@ class ClientSettingsTest {
 
     @Test
     void reportsAStartAtTheEndOnlyIfTheNewGroupGetsOldMessages() {
+        rig.node.tenants.createdFormat = 6;
         client.send("first");
         heartbeat("CLUSTERING", "CONSUME_FROM_LAST_OFFSET", /* hasFilterClass= */ false);
         queryOffset();

@@ -29,6 +29,8 @@ import java.util.Set;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins, signatures and malformed frames. */
 class RocketConnectionTest {
@@ -50,10 +52,25 @@ class RocketConnectionTest {
                     .contains("{\"0\":\"127.0.0.1:9876\"}", "\"writeQueueNums\":4")
                     .doesNotContain(" ");
         }
-        assertThat(client.ask(RequestCode.GET_ROUTEINFO_BY_TOPIC, "", "topic=TBW102")
-                        .getCode())
-                .isEqualTo(17);
-        assertThat(client.ask(17, "").getRemark()).contains("admin API");
+        assertThat(client.ask(215, "").getRemark()).contains("admin API");
+    }
+
+    @Test
+    void theTemplateNamesTheBrokerButIsNoTopic() {
+        for (String template : List.of("TBW102", "DefaultCluster")) {
+            RemotingCommand route = client.ask(RequestCode.GET_ROUTEINFO_BY_TOPIC, "", "topic=" + template);
+            assertThat(new String(route.getBody(), UTF_8)).contains("127.0.0.1:9876", "\"writeQueueNums\":0");
+        }
+        assertThat(rig.node.tenants.tenant("acme").queuesOf("signed")).containsOnlyKeys("t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PRI * HTTP/2.0", "\26\3\1\1\0\1\0\0"})
+    void aGrpcClientLeavesAnEventThatNamesTheClientToUse(String firstBytes) {
+        client.socket.send(Unpooled.copiedBuffer(firstBytes, UTF_8));
+        rig.node.passEverywhere(100);
+
+        assertThat(rig.events()).contains("replace the gRPC client rocketmq-client-java by the Remoting client");
     }
 
     @Test

@@ -341,6 +341,33 @@ class JavaClientIT {
     }
 
     @Test
+    void aLinkDoesNotShowTheProducerToAnotherTenant() throws Exception {
+        Message sent = new Message(TOPIC, "paid", "order-1", "shared".getBytes(UTF_8));
+        sent.putUserProperty("region", "eu");
+        String id = producer.send(sent).getMsgId();
+        String reader = tenant + "-reader";
+        RocketAccess other = RocketAccess.make(cluster, reader);
+        String stream = RocketAccess.GROUP + "/" + TOPIC;
+        String tenants = "/v1/tenants/";
+        cluster.node(0).admin("PUT", tenants + reader + "/groups/rocket/queues/" + TOPIC, "{\"form\":\"stream\"}");
+        cluster.node(0).admin("PUT", tenants + tenant + "/offers/" + stream + "/" + reader, "{\"history\":true}");
+        String into = JsonObject.of("into", stream).encode();
+        cluster.node(0).admin("PUT", tenants + reader + "/links/" + tenant + "/" + stream, into);
+        DefaultMQPushConsumer consumer = other.pushConsumer("billing");
+        consumer.subscribe(TOPIC, "paid");
+        consumer.registerMessageListener(received);
+        start(consumer);
+
+        MessageExt copy = received.next();
+        assertThat(List.of(Received.text(copy), copy.getKeys(), copy.getProperty("region"), copy.getBornHostString()))
+                .containsExactly("shared", "order-1", "eu", "0.0.0.0");
+        // The id begins with the producer's address and its process id.
+        assertThat(copy.toString()).doesNotContain(id.substring(0, 12));
+        MessageExt original = producer.getDefaultMQProducerImpl().queryMessageByUniqKey(TOPIC, id);
+        assertThat(original.getBornHostString()).isEqualTo("127.0.0.1");
+    }
+
+    @Test
     void refusalsNameTheirRemedy() throws Exception {
         producer.send(message("creates the topic"));
         byte[] large = new byte[1_200_000];

@@ -12,6 +12,7 @@ import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.remoting.RPCHook;
 
 /**
@@ -76,7 +77,10 @@ record RocketAccess(String address, String accessKeyId, String secret) {
         return configure(new DefaultMQProducer(group, hook()));
     }
 
+    /** It also gets the messages that were sent before it starts. */
     DefaultMQPushConsumer pushConsumer(String group) {
-        return configure(new DefaultMQPushConsumer(group, hook(), new AllocateMessageQueueAveragely()));
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, hook(), new AllocateMessageQueueAveragely());
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        return configure(consumer);
     }
 }

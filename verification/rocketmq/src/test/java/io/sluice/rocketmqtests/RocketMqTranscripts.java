@@ -47,6 +47,8 @@ final class RocketMqTranscripts {
     private static Map<String, Function<ScriptClients, BrokerScript>> scripts(List<Long> seeds) {
         Map<String, Function<ScriptClients, BrokerScript>> scripts = new LinkedHashMap<>();
         scripts.put("mistakes", MistakesScript::new);
+        scripts.put("topics", TopicScript::new);
+        scripts.put("starts", StartScript::new);
         for (long seed : seeds) {
             scripts.put("log-" + seed, clients -> new LogScript(clients, new Random(seed)));
             scripts.put("sql-" + seed, clients -> new SqlScript(clients, new Random(seed)));

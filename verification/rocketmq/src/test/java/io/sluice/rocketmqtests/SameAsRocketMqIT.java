@@ -19,6 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class SameAsRocketMqIT {
     private static final List<Difference> DIFFERENCES = List.of(
             new Difference("a new group on an empty queue", "-1", "0", "it must not skip the first message"),
+            new Difference("the first message from CONSUME_FROM_LAST_OFFSET", "old", "new", "RocketMQ ignores it"),
+            new Difference("the first message from CONSUME_FROM_TIMESTAMP", "old", "later", "RocketMQ ignores it"),
+            new Difference("queues to read after createTopic with 2", "2", "8", "no message becomes unreadable"),
+            new Difference("queues to read after a send with 1", "1", "4", "the route has created the topic"),
             new Difference("a delay level can be recalled", "false", "true", "levels and timers are one mechanism"),
             new Difference("a timer of four days", "error 13", "SEND_OK", "timers may be longer"),
             new Difference("a timer of ten years", "error 13", "SEND_OK", "timers may be longer"),

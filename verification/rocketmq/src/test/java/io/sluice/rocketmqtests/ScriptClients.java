@@ -28,6 +28,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
@@ -99,8 +100,15 @@ final class ScriptClients implements AutoCloseable {
         return sender;
     }
 
+    DefaultMQProducer startProducer(String instance, int queuesOfNewTopics) throws MQClientException {
+        DefaultMQProducer sender = new DefaultMQProducer(group + instance, broker.signer());
+        sender.setDefaultTopicQueueNums(queuesOfNewTopics);
+        return start(sender, instance);
+    }
+
     TransactionMQProducer startTransacting(String instance, TransactionListener listener) throws MQClientException {
-        TransactionMQProducer sender = new TransactionMQProducer(group, broker.signer());
+        // Without a topic, this client would contact no broker before its first send.
+        TransactionMQProducer sender = new TransactionMQProducer(group, broker.signer(), List.of(topic));
         sender.setTransactionListener(listener);
         // RocketMQ asks only producers that have sent a heartbeat.
         sender.setHeartbeatBrokerInterval(2_000);
@@ -109,10 +117,15 @@ final class ScriptClients implements AutoCloseable {
 
     /** Starts a push consumer of all messages, after {@code settings} has given it a listener. */
     void startConsumer(Consumer<DefaultMQPushConsumer> settings) throws Exception {
+        startConsumer(group, settings);
+    }
+
+    void startConsumer(String ofGroup, Consumer<DefaultMQPushConsumer> settings) throws Exception {
         // RocketMQ creates it with the first heartbeat, and its client may find it only 20 s later.
-        broker.topics().create(MixAll.getRetryTopic(group), 1);
-        DefaultMQPushConsumer consumer = configure(new DefaultMQPushConsumer(group, broker.signer()), "");
+        broker.topics().create(MixAll.getRetryTopic(ofGroup), 1);
+        DefaultMQPushConsumer consumer = configure(new DefaultMQPushConsumer(ofGroup, broker.signer()), "");
         consumer.subscribe(topic, "*");
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         settings.accept(consumer);
         consumer.start();
         shutdowns.push(consumer::shutdown);

@@ -16,7 +16,10 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 
-/** A producer commits, rolls back or leaves open its transactions, and ends. Another instance answers the checks. */
+/**
+ * A producer commits, rolls back or leaves open its transactions, and ends. Its successor sends nothing, and answers
+ * the checks.
+ */
 final class TransactionScript implements BrokerScript {
     private static final int MESSAGE_COUNT = 16;
     private static final List<LocalTransactionState> STATES = List.of(LocalTransactionState.values());
@@ -47,8 +50,6 @@ final class TransactionScript implements BrokerScript {
     @Override
     public void play() throws Exception {
         TransactionMQProducer first = clients.startTransacting("-first", new Decider());
-        TransactionMQProducer second = clients.startTransacting("-second", new Decider());
-        send(second, "early", new Plan(LocalTransactionState.COMMIT_MESSAGE, true));
         for (int number = 0; number < MESSAGE_COUNT; number++) {
             send(first, "m%02d".formatted(number), new Plan(STATES.get(random.nextInt(3)), random.nextBoolean()));
         }
@@ -56,6 +57,7 @@ final class TransactionScript implements BrokerScript {
         // A decision has no response, so the producer ends only when its commits have arrived.
         clients.awaitDepth(clients.topic, count(plan -> plan.commits() && !plan.staysOpen()));
         first.shutdown();
+        clients.startTransacting("-second", new Decider());
         Eventually.holds("the checks", () -> checks.size() >= count(Plan::staysOpen));
         boolean flagsStay = true;
         for (MessageExt message : clients.awaitMessages(clients.topic, count(Plan::commits))) {

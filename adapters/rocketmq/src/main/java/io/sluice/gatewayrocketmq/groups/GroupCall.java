@@ -25,6 +25,7 @@ record GroupCall(long tenantId, String home, String group, String host, Kind kin
     static final String NAME = "name";
     static final String VALUE = "value";
     static final String OFFSETS = "offsets";
+    static final String HAS_READ = "hasRead";
 
     /** Each constant names its details, and then the fields of its response. */
     enum Kind {
@@ -43,8 +44,16 @@ record GroupCall(long tenantId, String home, String group, String host, Kind kin
         FILTER,
         /** The entries as {@code offsets}; none. */
         COMMIT,
-        /** The entry's {@code name}; its {@code value}, if it exists. */
+        /**
+         * The entry's {@code name}; its {@code value}, if it exists, and as {@code hasRead} whether the group has an
+         * offset in any partition of that stream.
+         */
         OFFSET,
+        /**
+         * The stream as {@code name}, and the entries as {@code offsets}; none. It commits them unless the group has
+         * an offset in that stream. From format version 7 on.
+         */
+        START,
         /** {@code client}, and the partitions as {@code names}; the granted {@code names}. */
         LOCK,
         /** As for {@link #LOCK}; none. */

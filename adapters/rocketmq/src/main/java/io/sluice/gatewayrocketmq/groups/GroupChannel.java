@@ -68,6 +68,13 @@ public final class GroupChannel {
     /** The SQL filter of one subscription. */
     public record SqlFilter(String topic, long version, String expression) {}
 
+    /**
+     * What a group has stored for one partition.
+     *
+     * @param hasRead whether it has an offset in any partition of the stream
+     */
+    public record Progress(@Nullable CommittedOffset offset, boolean hasRead) {}
+
     private record Waiting(GroupCall call, long endMs, Promise<JsonObject> response) {}
 
     public GroupChannel(Coordinators coordinators, LoopServices services, Address address, Runnable whenMembersChange) {
@@ -125,11 +132,22 @@ public final class GroupChannel {
                 .map(found -> Optional.ofNullable(found.getString(GroupCall.VALUE)));
     }
 
-    public Future<Optional<CommittedOffset>> offset(String queue, int partition, int waitMs) {
+    public Future<Progress> offset(String queue, int partition, int waitMs) {
         String name = ConsumerGroupEntries.offsetName(queue, partition);
-        return ask(Kind.OFFSET, JsonObject.of(GroupCall.NAME, name), waitMs)
-                .map(found -> Optional.ofNullable(found.getString(GroupCall.VALUE))
-                        .map(value -> CommittedOffset.of(name, value)));
+        return ask(Kind.OFFSET, JsonObject.of(GroupCall.NAME, name), waitMs).map(found -> {
+            String value = found.getString(GroupCall.VALUE);
+            return new Progress(
+                    value == null ? null : CommittedOffset.of(name, value),
+                    found.getBoolean(GroupCall.HAS_READ, false));
+        });
+    }
+
+    /** Commits the offsets of one stream, unless the group has any offset in it. */
+    public Future<Void> start(String queue, List<CommittedOffset> offsets, int waitMs) {
+        JsonObject entries = new JsonObject();
+        offsets.forEach(offset -> entries.put(offset.name(), offset.value()));
+        return ask(Kind.START, JsonObject.of(GroupCall.NAME, queue, GroupCall.OFFSETS, entries), waitMs)
+                .mapEmpty();
     }
 
     /** Completes with the partitions that the client holds now. */

@@ -145,6 +145,10 @@ final class LoadedGroup {
             case FILTER -> Future.succeededFuture(filter(in.getString(GroupCall.NAME), in.getLong(GroupCall.VERSION)));
             case COMMIT -> commit(in.getJsonObject(GroupCall.OFFSETS));
             case OFFSET -> offset(in.getString(GroupCall.NAME));
+            case START ->
+                hasRead(in.getString(GroupCall.NAME))
+                        ? write(Map.of(), new JsonObject())
+                        : commit(in.getJsonObject(GroupCall.OFFSETS));
             case LOCK -> lock(client, GroupCall.names(in));
             case UNLOCK -> unlock(client, GroupCall.names(in));
             case HAS_LOCKS -> write(Map.of(), JsonObject.of(GroupCall.VALUE, !locks.isEmpty()));
@@ -259,11 +263,20 @@ final class LoadedGroup {
 
     /** A member asks for its offset before it pulls, so the group subscribes to the stream then. */
     private Future<JsonObject> offset(String name) {
+        String queue = StoredConsumerGroup.queueOf(name);
         return retention
-                .subscribe(members.isEmpty() ? List.of() : List.of(StoredConsumerGroup.queueOf(name)))
+                .subscribe(members.isEmpty() ? List.of() : List.of(queue))
                 .compose(subscribed -> store.barrier())
-                .map(done ->
-                        JsonObject.of(GroupCall.VALUE, store.stored().entries().get(name)));
+                .map(done -> JsonObject.of(
+                        GroupCall.VALUE, store.stored().entries().get(name), GroupCall.HAS_READ, hasRead(queue)));
+    }
+
+    /** Returns whether an offset in the stream, or in a deleted one of its name, is stored or being written. */
+    private boolean hasRead(String queue) {
+        String prefix = ConsumerGroupEntries.OFFSET_PREFIX + queue + ":";
+        String next = store.stored().entries().ceilingKey(prefix);
+        return (next != null && next.startsWith(prefix))
+                || store.pendingNames().anyMatch(name -> name.startsWith(prefix));
     }
 
     /** Clients commit all their offsets every five seconds. Those that have not moved are not logged. */

@@ -33,9 +33,11 @@ public record SendRequest(Command command) {
         return command.text(name("defaultTopic", "c"), absent);
     }
 
-    /** Returns the number as text, since a malformed one does not fail the send. */
-    public String queuesOfNewTopic(String absent) {
-        return command.text(name("defaultTopicQueueNums", "d"), absent);
+    /** Returns the number of queues that a new topic is to have. A malformed one does not fail the send. */
+    public int queuesOfNewTopic(int absent) {
+        String text = command.text(name("defaultTopicQueueNums", "d"), "");
+        // Older releases of the Go client send 0 with every batch.
+        return text.matches("[1-9][0-9]{0,8}") ? Integer.parseInt(text) : absent;
     }
 
     public String topic() {

@@ -26,6 +26,7 @@ public final class RocketMqClient implements Client {
     private static final int SEND_MESSAGE = 10;
     private static final int PULL_MESSAGE = 11;
     private static final int UPDATE_CONSUMER_OFFSET = 15;
+    private static final int CREATE_TOPIC = 17;
     private static final int GET_ROUTE = 105;
     private static final int SUCCESS = 0;
     private static final int RESPONSE_FLAG = 1;
@@ -110,6 +111,13 @@ public final class RocketMqClient implements Client {
                         .getJsonObject(0)
                         .getInteger("readQueueNums")
                 : 0;
+    }
+
+    /** Creates a topic, or adds queues. It never lowers their number, which would move keys unnoticed. */
+    public boolean createTopic(Target target, int minCount) throws Exception {
+        int count = Math.max(minCount, existingQueueCount(target));
+        return ask(CREATE_TOPIC, Map.of("topic", target.queue(), "readQueueNums", count, "writeQueueNums", count), "")
+                .succeeded();
     }
 
     /** Traffic must not create queues, and a key reaches only the group for which it signs. */

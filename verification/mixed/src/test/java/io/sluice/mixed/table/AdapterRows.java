@@ -128,13 +128,21 @@ final class AdapterRows {
     }
 
     private static List<Row> rocketMq() {
-        return List.of(row(
-                "rocketMqRoute",
-                6,
-                Protocol.ROCKETMQ,
-                NONE,
-                (RocketMqClient client, Stage stage, Operation operation) ->
-                        Result.doneIf(client.queueCount(operation.target()) > 0)));
+        return List.of(
+                row(
+                        "rocketMqRoute",
+                        6,
+                        Protocol.ROCKETMQ,
+                        NONE,
+                        (RocketMqClient client, Stage stage, Operation operation) ->
+                                Result.doneIf(client.queueCount(operation.target()) > 0)),
+                row(
+                        "rocketMqCreateTopic",
+                        4,
+                        Protocol.ROCKETMQ,
+                        dice -> JsonObject.of("partitions", 1 + dice.below(4)),
+                        (RocketMqClient client, Stage stage, Operation operation) ->
+                                Result.doneIf(client.createTopic(operation.target(), operation.number("partitions")))));
     }
 
     private static List<Row> kafka() {

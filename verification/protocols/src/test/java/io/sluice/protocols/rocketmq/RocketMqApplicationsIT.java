@@ -35,7 +35,7 @@ final class RocketMqApplicationsIT {
                         account, "rocketmq-spring", List.of(), "rocketmq/StarterApplication.java", arguments)) {
             List<String> passed = SCENARIOS.stream().map(name -> "ok " + name).toList();
             assertAll(
-                    () -> assertThat(java4.finish()).contains(passed).contains("ok filters"),
+                    () -> assertThat(java4.finish()).contains(passed).contains("ok filters", "ok topics"),
                     () -> assertThat(starter.finish()).contains(passed));
         }
         assertThat(account.ignoredSettings()).isEmpty();

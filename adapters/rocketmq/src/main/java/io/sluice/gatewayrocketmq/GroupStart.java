@@ -1,0 +1,165 @@
+package io.sluice.gatewayrocketmq;
+
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.StreamReader.OffsetInfo;
+import io.sluice.gatewayrocketmq.groups.GroupChannel;
+import io.sluice.gatewayrocketmq.wire.JsonBody;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Decides where one connection's member of a consumer group begins in a partition that has no offset (ADR 0307).
+ * Without an offset from the broker, the client applies its {@code consumeFromWhere} itself.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+final class GroupStart {
+    /** RocketMQ too gives a new consumer group the messages that were sent just before it joined. */
+    private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(1);
+
+    /** Less than the wait for a heartbeat, which must not fail because of a partition. */
+    private static final int PLACE_WAIT_MS = 2_000;
+
+    /** Includes the topic's name. */
+    private static final int TOPIC_HEAP_BYTES = 700;
+
+    private final RocketLink link;
+    private final Topics topics;
+    private final ClientSettings settings;
+    private final GroupChannel channel;
+    private final HeapCharge heap;
+
+    /** For each subscription that begins at the end: whether the group's first offsets are in place. None fails. */
+    private Map<String, Future<Boolean>> placed = Map.of();
+
+    private boolean startsAtEnd;
+    private boolean startsAtTime;
+
+    /** Only a push consumer's heartbeat has its setting. A pull consumer always names the end. */
+    private boolean isPush;
+
+    GroupStart(RocketLink link, Topics topics, ClientSettings settings, GroupChannel channel) {
+        this.link = link;
+        this.topics = topics;
+        this.settings = settings;
+        this.channel = channel;
+        this.heap = link.core.heap().part(0);
+    }
+
+    /** A broadcasting consumer stores its own offsets, and so chooses its start itself. */
+    static boolean broadcasts(JsonBody consumer) {
+        return "BROADCASTING".equals(consumer.json().getValue("messageModel"));
+    }
+
+    /**
+     * Commits the ends of the topics that are new to a group which begins there. A consumer's start waits for its
+     * heartbeat, but not for its partitions. So it would skip the next sends if it looked for the ends by itself.
+     *
+     * @return completes in time for the heartbeat's response, and never fails
+     */
+    Future<Void> heartbeat(JsonBody consumer) {
+        Object fromWhere = consumer.json().getValue("consumeFromWhere");
+        startsAtEnd = "CONSUME_FROM_LAST_OFFSET".equals(fromWhere);
+        startsAtTime = "CONSUME_FROM_TIMESTAMP".equals(fromWhere);
+        isPush = "CONSUME_PASSIVELY".equals(consumer.json().getValue("consumeType"));
+        Map<String, Future<Boolean>> earlier = placed;
+        placed = new HashMap<>(2);
+        heap.set(0);
+        if (isPush && startsAtEnd && !broadcasts(consumer) && topics.followsDefaults()) {
+            for (JsonBody subscription : consumer.objects("subscriptionDataSet")) {
+                String name = subscription.text("topic");
+                boolean isKnown = earlier.containsKey(name);
+                if (!Topics.isRetry(name)
+                        && topics.permissions().mayConsume(topics.home, Topics.queueOf(name))
+                        && (isKnown || heap.refusal(TOPIC_HEAP_BYTES) == null)) {
+                    placed.computeIfAbsent(name, same -> isKnown ? earlier.get(name) : placeAtEnd(name));
+                    heap.add(TOPIC_HEAP_BYTES);
+                }
+            }
+        }
+        return Future.all(List.copyOf(placed.values())).mapEmpty();
+    }
+
+    private Future<Boolean> placeAtEnd(String name) {
+        Topic topic = topics.streamOf(Topics.queueOf(name));
+        if (topic == null) {
+            // All its messages will be newer than the subscription.
+            return Future.succeededFuture(true);
+        }
+        Future<Void> stored = channel.offset(topic.queue(), /* partition= */ 0, PLACE_WAIT_MS)
+                .compose(progress -> progress.hasRead()
+                        ? Future.succeededFuture()
+                        : link.loop
+                                .within(PLACE_WAIT_MS, Offsets.findAll(link, topic))
+                                .compose(ends -> channel.start(topic.queue(), offsets(topic, ends), PLACE_WAIT_MS)));
+        return link.loop.within(PLACE_WAIT_MS, stored).map(true).otherwise(false);
+    }
+
+    private List<CommittedOffset> offsets(Topic topic, List<OffsetInfo> ends) {
+        return IntStream.range(0, ends.size())
+                .mapToObj(partition -> Offsets.committed(
+                        link, topic, partition, ends.get(partition).stableOffset() - 1))
+                .toList();
+    }
+
+    /** Completes when the latest heartbeat has had its effect on the group's offsets in the topic. */
+    Future<Void> afterHeartbeat(String topic) {
+        Future<Boolean> placing = placed.get(topic);
+        return placing == null ? Future.succeededFuture() : placing.mapEmpty();
+    }
+
+    /**
+     * Returns the offset for a partition that has none, or nothing if the client is to decide.
+     *
+     * @param hasRead whether the group has an offset in another partition of the topic
+     */
+    Future<OptionalLong> in(Topic topic, int partition, boolean hasRead) {
+        if (!topics.followsDefaults()) {
+            return ofOlderTenant(topic, partition);
+        }
+        boolean isRetry = Topics.isRetry(topic.name());
+        if (isPush && !isRetry && startsAtTime) {
+            return Future.succeededFuture(OptionalLong.empty());
+        }
+        Future<Boolean> placing = placed.get(topic.name());
+        // Such a partition is newer than the group, so none of its messages may be skipped.
+        boolean isNewer = isRetry || hasRead || (placing != null && Boolean.TRUE.equals(placing.result()));
+        if (isPush && !isNewer) {
+            return Future.succeededFuture(OptionalLong.empty());
+        }
+        return Offsets.find(link, topic, partition, /* timeMs= */ 0)
+                .map(first -> isNewer || (first.firstOffset() <= 1 && !isOld(first))
+                        ? OptionalLong.of(first.firstOffset() - 1)
+                        : OptionalLong.empty());
+    }
+
+    /** Returns 0 while the partition has its first message, and reports a group that would rather skip old ones. */
+    private Future<OptionalLong> ofOlderTenant(Topic topic, int partition) {
+        return Offsets.find(link, topic, partition, StreamReader.NO_TIME).map(place -> {
+            boolean hasFirst = place.firstOffset() <= 1;
+            if (hasFirst && place.stableOffset() > 1 && startsAtEnd && !Topics.isRetry(topic.name())) {
+                Offsets.find(link, topic, partition, /* timeMs= */ 0).onSuccess(first -> {
+                    if (isOld(first)) {
+                        settings.reportStartAtEnd(topic);
+                    }
+                });
+            }
+            return hasFirst ? OptionalLong.of(0) : OptionalLong.empty();
+        });
+    }
+
+    private boolean isOld(OffsetInfo first) {
+        return first.timeMs() >= 0 && link.loop.node.nowMs().getAsLong() - first.timeMs() > RECENT_MS;
+    }
+
+    void close() {
+        heap.close();
+    }
+}

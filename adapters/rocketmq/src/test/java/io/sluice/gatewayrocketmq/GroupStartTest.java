@@ -1,0 +1,101 @@
+package io.sluice.gatewayrocketmq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gatewayrocketmq.wire.RequestCode;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.junit.jupiter.api.Test;
+
+/** Where a consumer group begins in a partition that has no offset. */
+class GroupStartTest {
+    private static final String PUSH = "CONSUME_PASSIVELY";
+    private static final String PULL = "CONSUME_ACTIVELY";
+    private static final String CLIENT_DECIDES = "none";
+
+    private final RocketRig rig = new RocketRig(new AdapterRig());
+    private final RocketRig.Client producer = rig.connect(1);
+
+    private RocketRig.Client join(int node, String type, String start, String... topics) {
+        JsonArray subscriptions = new JsonArray();
+        Stream.of(topics).forEach(topic -> subscriptions.add(JsonObject.of("topic", topic, "subString", "*")));
+        JsonObject consumer = JsonObject.of("groupName", "g", "consumeType", type)
+                .put("consumeFromWhere", "CONSUME_FROM_" + start)
+                .put("subscriptionDataSet", subscriptions);
+        JsonObject body = JsonObject.of("clientID", "c" + node, "consumerDataSet", JsonArray.of(consumer));
+        RocketRig.Client client = rig.connect(node);
+        assertThat(client.ask(RequestCode.HEART_BEAT, body.encode()).getCode()).isZero();
+        return client;
+    }
+
+    private static String offset(RocketRig.Client client, String... fields) {
+        RemotingCommand response = client.ask(RequestCode.QUERY_CONSUMER_OFFSET, "", fields);
+        return response.getCode() == 22
+                ? CLIENT_DECIDES
+                : response.getExtFields().get("offset");
+    }
+
+    @Test
+    void aGroupBeginsAtTheEndsThatItsFirstHeartbeatFound() {
+        producer.send("old");
+        RocketRig.Client first = join(0, PUSH, "LAST_OFFSET", "t");
+        producer.send("new");
+        producer.send("new", "queueId=1");
+        first.socket.close();
+        rig.coordinator = "2";
+
+        RocketRig.Client second = join(2, PUSH, "LAST_OFFSET", "t");
+        assertThat(List.of(offset(second), offset(second, "queueId=1"))).containsExactly("1", "0");
+        assertThat(rig.node.ignoredSettings()).isEmpty();
+    }
+
+    @Test
+    void aGroupSkipsNothingInAddedPartitionsLaterTopicsAndRetries() {
+        producer.send("again", "topic=%RETRY%g");
+        RocketRig.Client first = join(0, PUSH, "LAST_OFFSET", "t", "later", "%RETRY%g");
+        rig.node.admin.makeQueue(RocketRig.STREAM, Map.of("form", "stream", "partitions", 3L));
+        producer.send("new", "queueId=2");
+        producer.send("new", "topic=later");
+        rig.nowMs += 120_000;
+
+        assertThat(List.of(offset(first, "topic=later"), offset(first, "topic=%RETRY%g")))
+                .containsOnly("0");
+        assertThat(offset(join(2, PUSH, "LAST_OFFSET", "t"), "queueId=2")).isEqualTo("0");
+        assertThat(offset(join(1, PULL, "LAST_OFFSET", "t"), "queueId=2")).isEqualTo("0");
+    }
+
+    @Test
+    void aStartByTimeIsLeftToTheClientExceptForRetries() {
+        producer.send("old");
+        producer.send("again", "topic=%RETRY%g");
+        RocketRig.Client client = join(0, PUSH, "TIMESTAMP", "t", "%RETRY%g");
+
+        assertThat(List.of(offset(client), offset(client, "topic=%RETRY%g"))).containsExactly(CLIENT_DECIDES, "0");
+    }
+
+    @Test
+    void aPullConsumerDecidesByItselfUnlessAllMessagesAreRecent() {
+        producer.send("first");
+        RocketRig.Client client = join(0, PULL, "LAST_OFFSET", "t");
+        assertThat(offset(client)).isEqualTo("0");
+        rig.nowMs += 120_000;
+
+        assertThat(List.of(offset(client), offset(client, "queueId=1"))).containsExactly(CLIENT_DECIDES, "0");
+    }
+
+    @Test
+    void theGroupsOfAnOlderTenantStillBeginAtZero() {
+        rig.node.tenants.createdFormat = 6;
+        producer.send("old");
+        rig.nowMs += 120_000;
+
+        assertThat(offset(join(0, PUSH, "LAST_OFFSET", "t"))).isEqualTo("0");
+        assertThat(offset(join(1, PUSH, "TIMESTAMP", "t"))).isEqualTo("0");
+        assertThat(offset(join(2, PULL, "LAST_OFFSET", "t"))).isEqualTo("0");
+    }
+}
