@@ -312,7 +312,7 @@ class SharedStreamsIT {
         String url = "amqp://" + shop.node().address("amqp") + "?jms.populateJMSXUserID=true";
         Session session = clients.keep(new JmsConnectionFactory(shop.name(), shop.key(), url).createConnection())
                 .createSession();
-        session.createProducer(session.createQueue("amqp/shared")).send(session.createTextMessage("jms"));
+        session.createProducer(session.createTopic("amqp/shared")).send(session.createTextMessage("jms"));
         // SQS does not send to a stream, but a redrive or an application can pass its messages on.
         define(shop, "amqp/q", "'form':'work'");
         SqsClient sqs = clients.keep(shop.sqs("amqp", shop.httpPort()));
