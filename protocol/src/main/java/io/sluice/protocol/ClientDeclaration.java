@@ -21,6 +21,9 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
     /** The label of a stream with one partition that clients of Pulsar see as a partitioned topic. */
     public static final String PULSAR_PARTITIONED = "pulsar.partitioned";
 
+    /** Begins the names of all labels that Pulsar's clients set. */
+    public static final String PULSAR_PREFIX = "pulsar.";
+
     /** The label of a stream that a client of RocketMQ has created. */
     public static final String ROCKETMQ_MARK = "rocketmq.topic";
 
@@ -75,6 +78,9 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
             QueueOption.MAX_MESSAGES,
             QueueOption.MAX_BYTES,
             QueueOption.MAX_AGE_MS,
+            QueueOption.TTL_MS,
+            QueueOption.COMPACT,
+            QueueOption.COMPACTION_LAG_MS,
             QueueOption.KEEP_UNACKED,
             QueueOption.MAX_DELIVERIES);
     private static final List<String> OF_ROCKETMQ =
@@ -130,6 +136,7 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
                 kept.options.add(QueueOption.EVICT_ACKED.label());
             }
             kept.labels.addAll(List.of(PULSAR_MARK, PULSAR_PARTITIONED));
+            labels.keySet().stream().filter(name -> name.startsWith(PULSAR_PREFIX)).forEach(kept.labels::add);
         }
         if (labels.containsKey(ROCKETMQ_MARK) && !fileLabels.contains(ROCKETMQ_MARK)) {
             kept.options.addAll(OF_ROCKETMQ);

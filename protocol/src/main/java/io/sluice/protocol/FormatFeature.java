@@ -385,6 +385,10 @@ public enum FormatFeature {
      * leader logs, replaces that of a million messages.
      */
     ABSENT_SESSIONS_FIRST(7),
+    /** A batch can raise the sequence number of a named producer, for the deduplication of Pulsar's producers. */
+    SEQUENCE_STEPS(7),
+    /** A stream with {@code keepUnacked} can have {@code compact} and {@code ttlMs}. */
+    HELD_STREAM_OPTIONS(7),
     /** The option {@code keepUnacked} also protects the consumer groups of Kafka and RocketMQ. */
     GROUP_FLOORS(7),
     /** A stream with {@code evictAcked} removes acked messages when its tenant nears the storage quota. */

@@ -74,7 +74,7 @@ public final class OptionRules {
                     "queue {queue} is not a stream, so it has no keepUnacked:"
                             + " set form to 'stream', or overflow to 'reject'",
                     KEEP_UNACKED),
-            refuses(List.of(STREAM), IN_STREAM, TTL_MS, DELAY_MS, PRIORITY, FAIR_BY),
+            refuses(List.of(STREAM), IN_STREAM, DELAY_MS, PRIORITY, FAIR_BY),
             refusesOverflow(
                     STREAM,
                     "overflow of stream {queue} must be 'drop-oldest': acks do not remove messages from a stream",
@@ -117,11 +117,12 @@ public final class OptionRules {
                             && Stream.of(MAX_MESSAGES, MAX_BYTES, MAX_AGE_MS, COMPACT)
                                     .noneMatch(set::has),
                     "stream {queue} would grow without end: set maxAgeMs, maxBytes or maxMessages"),
-            excludes(
+            new PairRule(
+                    TTL_MS,
                     KEEP_UNACKED,
-                    COMPACT,
-                    "stream {queue} cannot have both keepUnacked and compact, since compaction removes messages that"
-                            + " subscriptions have not acked: set one of them to false"),
+                    set -> set.get(FORM) == STREAM && set.has(TTL_MS) && !set.has(KEEP_UNACKED),
+                    "stream {queue} keeps all messages until maxAgeMs, so it cannot have ttlMs without keepUnacked:"
+                            + " set ttlMs to '0', or keepUnacked to true"),
             new PairRule(
                     EVICT_ACKED,
                     KEEP_UNACKED,

@@ -4910,7 +4910,7 @@ components:
           format: int64
           description: >-
             The time to live (TTL) of messages that have none of their own; 0 for no limit. The default for a new topic
-            is 7 days.
+            is 7 days. A stream needs `keepUnacked` for it, and then its durable subscriptions skip older messages.
         orderByKey:
           type: boolean
         consumerMode:

@@ -87,7 +87,7 @@ final class AdminCall implements AdapterClient, RequestReceiver {
             String text = body.toString(UTF_8);
             Future.succeededFuture()
                     .compose(begun -> new AdminRoutes(loop, session)
-                            .serve(request.method().name(), path, text))
+                            .serve(request.method().name(), path, request.query(), text))
                     .otherwise(AdminResponse::of)
                     .onSuccess(response -> {
                         if (response.succeeded()) {

@@ -1,5 +1,6 @@
 package io.sluice.gatewaypulsar;
 
+import org.jspecify.annotations.Nullable;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewaypulsar.wire.Declined;
 import io.sluice.protocol.ErrorCode;
@@ -16,8 +17,8 @@ record AdminResponse(int status, Buffer body) {
     static final int NOT_IMPLEMENTED = 501;
     static final int BAD_VALUE = 422;
 
-    static AdminResponse json(Object value) {
-        return new AdminResponse(200, Json.encodeToBuffer(value));
+    static AdminResponse json(@Nullable Object value) {
+        return value == null ? of(Verdict.ADMITTED) : new AdminResponse(200, Json.encodeToBuffer(value));
     }
 
     static AdminResponse error(int status, String reason) {
@@ -25,9 +26,10 @@ record AdminResponse(int status, Buffer body) {
     }
 
     static AdminResponse of(Verdict verdict) {
-        return verdict instanceof Verdict.Refused refused
-                ? of(Refusal.of(refused))
-                : new AdminResponse(204, Buffer.buffer());
+        if (verdict instanceof Verdict.Refused refused) {
+            return refused.code() == ErrorCode.NOT_FOUND ? error(404, refused.message()) : of(Refusal.of(refused));
+        }
+        return new AdminResponse(204, Buffer.buffer());
     }
 
     static AdminResponse of(Throwable cause) {
@@ -36,7 +38,7 @@ record AdminResponse(int status, Buffer body) {
             case AUTHENTICATION -> 401;
             case AUTHORIZATION -> 403;
             case TOPIC_NOT_FOUND, CONSUMER_NOT_FOUND -> 404;
-            case CONSUMER_BUSY, METADATA -> CONFLICT;
+            case CONSUMER_BUSY, PRODUCER_BUSY, PRODUCER_FENCED, METADATA -> CONFLICT;
             case NOT_ALLOWED -> 412;
             case TOO_MANY_REQUESTS, PRODUCER_BLOCKED -> 429;
             case SERVICE_NOT_READY -> Refusal.is(cause, ErrorCode.CONFLICT) ? CONFLICT : 503;

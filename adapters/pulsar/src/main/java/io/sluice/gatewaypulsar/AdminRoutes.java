@@ -1,5 +1,6 @@
 package io.sluice.gatewaypulsar;
 
+import org.jspecify.annotations.Nullable;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gatewaypulsar.wire.Declined;
@@ -14,44 +15,58 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The calls of Pulsar's admin API with which applications list and create their topics. Methods throw {@link Declined}.
- * <em>Confined to:</em> the call's event loop.
+ * Finds the route of a call of Pulsar's admin API, and serves those that list, create and delete topics. Methods throw
+ * {@link Declined}. <em>Confined to:</em> the call's event loop.
  */
 final class AdminRoutes {
-    private final PulsarLoop loop;
+    private final AdminContext context;
     private final AdapterSession session;
     private final Topics topics;
     private final QueueChanges changes;
 
     AdminRoutes(PulsarLoop loop, AdapterSession session) {
-        this.loop = loop;
+        this.context = new AdminContext(loop, session);
         this.session = session;
-        this.topics = new Topics(loop, session);
-        this.changes = new QueueChanges(loop, session);
+        this.topics = context.topics();
+        this.changes = context.changes();
     }
 
-    /** @param path after {@code /admin/v2/}, not decoded */
-    Future<AdminResponse> serve(String method, String path, String body) {
+    /**
+     * @param path after {@code /admin/v2/}, not decoded
+     * @param query not decoded; null for none
+     */
+    Future<AdminResponse> serve(String method, String path, @Nullable String query, String body) {
         List<String> words = Stream.of(path.split("/")).map(AdminRoutes::decode).toList();
-        if (words.size() < 3 || words.size() > 5) {
+        if (words.size() < 3) {
             return notServed();
         }
         String namespace = TopicName.namespace(words.get(1) + "/" + words.get(2));
-        String route = method + " " + words.get(0) + (words.size() > 3 ? "/*" : "")
-                + (words.size() > 4 ? "/" + words.get(4) : "");
-        boolean listsPartitioned = words.size() == 4 && words.get(3).equals("partitioned");
-        return switch (route) {
+        boolean listsPartitioned = method.equals("GET") && words.subList(3, words.size()).equals(List.of("partitioned"));
+        if (words.size() > 3 && words.getFirst().equals("persistent") && !listsPartitioned) {
+            TopicName topic = TopicName.parse("persistent://" + String.join("/", words.subList(1, 4)));
+            return serve(new AdminRequest(method, topic, words.subList(4, words.size()), query, body));
+        }
+        return switch (method + " " + words.getFirst() + (words.size() == 3 ? "" : listsPartitioned ? "/partitioned" : "/*")) {
             case "PUT namespaces" -> createNamespace(TopicName.groupOf(namespace), body);
-            case "GET persistent" -> read(() -> topics.listPartitions(namespace));
-            case "GET persistent/*" -> listsPartitioned ? read(() -> partitioned(namespace)) : notServed();
-            case "GET non-persistent" -> read(List::of);
-            case "GET non-persistent/*" -> listsPartitioned ? read(List::of) : notServed();
-            case "GET persistent/*/partitions" -> read(() -> JsonObject.of("partitions", partitions(topic(words))));
-            case "PUT persistent/*" -> create(topic(words), 0);
-            case "PUT persistent/*/partitions" -> create(topic(words), count(body));
-            case "POST persistent/*/partitions" -> grow(topic(words), count(body));
+            case "GET persistent" -> context.read(() -> topics.listPartitions(namespace));
+            case "GET persistent/partitioned" -> context.read(() -> partitioned(namespace));
+            case "GET non-persistent", "GET non-persistent/partitioned" -> context.read(List::of);
             default -> notServed();
         };
+    }
+
+    private Future<AdminResponse> serve(AdminRequest call) {
+        Future<AdminResponse> response = switch (call.route()) {
+            case "GET partitions" -> context.read(() -> JsonObject.of("partitions", partitions(call.topic())));
+            case "PUT" -> create(call.wholeTopic(), 0);
+            case "PUT partitions" -> create(call.wholeTopic(), count(call.body()));
+            case "POST partitions" -> grow(call.wholeTopic(), count(call.body()));
+            case "DELETE" -> delete(call, /* partitioned= */ false);
+            case "DELETE partitions" -> delete(call, /* partitioned= */ true);
+            default -> new PolicyRoutes(context).serve(call);
+        };
+        response = response == null ? new SubscriptionRoutes(context).serve(call) : response;
+        return response == null ? notServed() : response;
     }
 
     private Future<AdminResponse> createNamespace(String group, String policies) {
@@ -73,16 +88,8 @@ final class AdminRoutes {
     private static Future<AdminResponse> notServed() {
         return Future.succeededFuture(AdminResponse.error(
                 AdminResponse.NOT_IMPLEMENTED,
-                "Of Pulsar's admin API, Sluice only lists and creates topics, and adds partitions: use Sluice's"
-                        + " admin API"));
-    }
-
-    private static TopicName topic(List<String> words) {
-        TopicName name = TopicName.parse("persistent://" + String.join("/", words.subList(1, 4)));
-        if (name.partition() >= 0) {
-            throw Declined.notAllowed("the name is that of a partition: leave out its suffix");
-        }
-        return name;
+                "Sluice does not serve this call of Pulsar's admin API: use Sluice's own. For retention, TTL,"
+                        + " deduplication and compaction, set the policy of each topic"));
     }
 
     /** The body is a number, or an object that has it. */
@@ -101,12 +108,6 @@ final class AdminRoutes {
         throw Declined.notAllowed("the number of partitions must be 1 to " + Partitions.MAX_COUNT);
     }
 
-    private Future<AdminResponse> read(Supplier<Object> value) {
-        return session.requests
-                .administer(() -> Future.succeededFuture(loop.node.admin().admitList(session.caller())))
-                .map(admitted -> AdminResponse.json(value.get()));
-    }
-
     private List<String> partitioned(String namespace) {
         return topics.list(namespace).entrySet().stream()
                 .filter(topic -> topic.getValue() > 0)
@@ -115,12 +116,29 @@ final class AdminRoutes {
     }
 
     private int partitions(TopicName name) {
-        topics.requireAny(name);
-        QueueView stream = topics.queue(name.address());
-        if (stream == null || !Topics.isStream(stream)) {
-            throw topics.missing("there is no stream " + name.address() + ": create it");
+        QueueView stream = context.stream(name);
+        return name.partition() < 0 ? Topics.partitionsOf(stream) : 0;
+    }
+
+    private Future<AdminResponse> delete(AdminRequest call, boolean partitioned) {
+        TopicName name = call.wholeTopic();
+        topics.requireManage(name);
+        if (partitioned != partitions(name) > 0) {
+            return Future.succeededFuture(AdminResponse.error(
+                    AdminResponse.CONFLICT,
+                    name + (partitioned ? " has no partitions: delete it as a topic" : " has partitions: delete it as a partitioned topic")));
         }
-        return Topics.partitionsOf(stream);
+        Future<?> unused = call.isForced()
+                ? Future.succeededFuture()
+                : context.survey(name).map(partitions -> {
+                    if (partitions.stream()
+                            .flatMap(partition -> partition.subscriptions().stream())
+                            .anyMatch(subscription -> subscription.consumers() > 0)) {
+                        throw Declined.notAllowed("the topic has consumers: close them, or use force");
+                    }
+                    return partitions;
+                });
+        return unused.compose(checked -> changes.delete(name.address())).map(AdminResponse::of);
     }
 
     private Future<AdminResponse> create(TopicName name, int partitions) {

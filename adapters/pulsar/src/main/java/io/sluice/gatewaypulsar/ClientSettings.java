@@ -1,5 +1,6 @@
 package io.sluice.gatewaypulsar;
 
+import java.util.regex.Pattern;
 import io.sluice.gatewaypulsar.wire.Fields;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.QueueView;
@@ -11,6 +12,9 @@ import io.sluice.tenantmanager.api.QueueView;
 record ClientSettings(PulsarLink link, Topics topics) {
     /** The start of each name that a node gives to a producer. A client repeats that name when it reconnects. */
     static final String GENERATED_NAME = "sluice-";
+
+    /** Matches those names. */
+    static final Pattern GENERATED = Pattern.compile(GENERATED_NAME + "\\p{XDigit}{16}");
 
     private static final int TOPIC = 1;
     private static final int PRODUCER_NAME = 4;
@@ -24,7 +28,7 @@ record ClientSettings(PulsarLink link, Topics topics) {
         String name = fields.text(PRODUCER_NAME);
         // Clients name the producers of their retry and dead-letter topics themselves.
         boolean isGenerated = name.startsWith(GENERATED_NAME) || name.endsWith("-DLQ") || name.endsWith("-RETRY");
-        if (!name.isEmpty() && fields.flag(USER_PROVIDED_NAME, true) && !isGenerated) {
+        if (!name.isEmpty() && fields.flag(USER_PROVIDED_NAME, true) && !isGenerated && topics.deduplicationOf(topic.address()).isEmpty()) {
             FieldSettings.PRODUCER.report(link, "producerName as a guard against duplicates", topic);
         }
     }

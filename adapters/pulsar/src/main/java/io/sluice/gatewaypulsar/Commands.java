@@ -28,6 +28,8 @@ final class Commands {
     private final PulsarLink link;
     private final ClientSettings settings;
     private final Lookups lookups;
+    private final TopicWatches watches;
+    private final SubscriptionNames names;
     private final Schemas schemas;
     private final Producers producers;
     private final Consumers consumers;
@@ -37,6 +39,8 @@ final class Commands {
         Topics topics = new Topics(link.loop, link.gateway);
         this.settings = new ClientSettings(link, topics);
         this.lookups = new Lookups(link, topics);
+        this.watches = new TopicWatches(link, topics);
+        this.names = new SubscriptionNames(topics, new QueueChanges(link.loop, link.gateway));
         this.schemas = new Schemas(link, topics);
         this.producers = new Producers(link, topics, schemas);
         this.consumers = new Consumers(link, topics);
@@ -90,13 +94,18 @@ final class Commands {
             case PARTITIONED_METADATA -> Future.succeededFuture(lookups.partitions(id, fields));
             case LOOKUP -> Future.succeededFuture(Reply.lookup(id));
             case GET_TOPICS -> lookups.list(id, fields);
+            case WATCH_TOPIC_LIST -> watches.watch(id, fields);
+            case WATCH_TOPIC_LIST_CLOSE -> {
+                watches.close(fields);
+                yield Future.succeededFuture(Reply.success(id));
+            }
             case PRODUCER ->
                 producers.open(id, ProducerRequest.read(fields)).onSuccess(opened -> settings.checkProducer(fields));
             case CLOSE_PRODUCER -> producers.close(command.ownerId()).map(Reply.success(id));
             case SUBSCRIBE ->
-                consumers
-                        .subscribe(SubscribeRequest.read(fields))
+                watches.subscribe(SubscribeRequest.read(fields), consumers::subscribe)
                         .onSuccess(opened -> settings.checkConsumer(fields))
+.onSuccess(opened -> keepName(SubscribeRequest.read(fields)))
                         .map(Reply.success(id));
             case CLOSE_CONSUMER -> consumers.close(command.ownerId()).map(Reply.success(id));
             case UNSUBSCRIBE -> consumers.unsubscribe(command.ownerId()).map(Reply.success(id));
@@ -112,6 +121,12 @@ final class Commands {
         };
     }
 
+    private void keepName(SubscribeRequest request) {
+        if (request.durable()) {
+            names.keep(TopicName.parse(request.topic()), request.subscription());
+        }
+    }
+
     void writable() {
         consumers.writable();
     }
@@ -123,6 +138,7 @@ final class Commands {
     }
 
     void end() {
+        watches.end();
         consumers.end();
     }
 }

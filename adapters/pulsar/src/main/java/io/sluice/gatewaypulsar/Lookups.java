@@ -60,10 +60,14 @@ final class Lookups {
                     Reply reply = Reply.topics(requestId, wantsNone ? List.of() : topics.listPartitions(namespace));
                     link.worked(reply.fields().sizeBytes());
                     if (!link.reads(reply.fields().sizeBytes())) {
-                        throw Declined.notAllowed("the list of topics is too large for the client: use several"
-                                + " namespaces, or raise the tenant's messageBytes (for Java, gateway.maxFrameBytes)");
+                        throw tooManyTopics();
                     }
                     return reply;
                 });
+    }
+
+    static Declined tooManyTopics() {
+        return Declined.notAllowed("the list of topics is too large for the client: use several namespaces, or raise"
+                + " the tenant's messageBytes (for Java, gateway.maxFrameBytes)");
     }
 }

@@ -1,5 +1,8 @@
 package io.sluice.gatewaypulsar;
 
+import io.sluice.gateway.spi.session.AppendLanes.Target;
+import io.sluice.gatewaypulsar.wire.SequenceIds;
+import io.sluice.protocol.QueueAddress;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.Decompressor.Codec;
@@ -43,6 +46,12 @@ final class Producer {
     /** What a delayed message takes beside its bytes, until it is stored. */
     private static final int DELAYED_BYTES = 600;
 
+    /** What a {@link Deduplication} takes beside its named producers and its lanes. */
+    private static final int DEDUPLICATION_BYTES = 700;
+
+    /** Takes the place of an offset in the outcome of a send that has duplicates. */
+    private static final long DUPLICATE = Long.MIN_VALUE;
+
     private static final int SEQUENCE = 2;
     private static final int HIGHEST_SEQUENCE = 6;
 
@@ -50,6 +59,11 @@ final class Producer {
     private final PulsarLink link;
     private final long id;
     private final Topic topic;
+    private final QueueAddress whole;
+
+    /** Null if the topic had no deduplication when the producer was opened. */
+    private final @Nullable Deduplication deduplication;
+
     private final ArrayDeque<Send> sends = new ArrayDeque<>(2);
     private final MessageAliases aliases = new MessageAliases();
 
@@ -64,16 +78,18 @@ final class Producer {
     /** @param offset completes with that of the first message, or see {@link MessageId#offsetOfAlias} */
     private record Send(long sequence, long highestSequence, Future<Long> offset) {}
 
-    Producer(Producers owner, long id, Topic topic) {
+    Producer(Producers owner, long id, Topic topic, @Nullable Deduplication deduplication) {
+        this.deduplication = deduplication;
         this.owner = owner;
         this.link = owner.link;
         this.id = id;
         this.topic = topic;
+        this.whole = topic.name().address();
     }
 
     /** The topic's name is kept as the client has written it, and as the stream's address. */
     long heapBytes() {
-        return HEAP_BYTES
+        return HEAP_BYTES + (deduplication == null ? 0 : DEDUPLICATION_BYTES)
                 + 2
                         * TextHeap.sum(
                                 List.of(topic.name().namespace(), topic.name().local()));
@@ -85,13 +101,16 @@ final class Producer {
             return;
         }
         SentBatch batch = SentBatch.read(content);
+        long sequence = command.fields().number(SEQUENCE);
+        long highestSequence = command.fields().number(HIGHEST_SEQUENCE);
+        SequenceIds ids = new SequenceIds(sequence, highestSequence);
         Future<Long> offset = Future.succeededFuture()
                 .compose(begun -> plain(batch))
-                .map(plain -> storedForm(Objects.requireNonNull(batch), plain))
+                .map(plain -> storedForm(Objects.requireNonNull(batch), plain, ids))
                 .onFailure(this::countRejected)
-                .compose(this::store);
+                .compose(stored -> store(stored, ids));
         link.hold(SEND_BYTES);
-        sends.add(new Send(command.fields().number(SEQUENCE), command.fields().number(HIGHEST_SEQUENCE), offset));
+        sends.add(new Send(sequence, highestSequence, offset));
         offset.onComplete(this::decided);
     }
 
@@ -100,6 +119,10 @@ final class Producer {
             throw Refusal.of(ErrorCode.UNAVAILABLE, "the checksum of a batch is wrong");
         } else if (!owner.topics.stillExists(topic)) {
             throw Refusal.of(ErrorCode.NOT_FOUND, "the topic was deleted");
+        } else if (!owner.topics
+                .deduplicationOf(whole)
+                .equals(deduplication == null ? "" : deduplication.setting)) {
+            throw Refusal.of(ErrorCode.UNAVAILABLE, "the topic's deduplication has changed");
         }
         batch.requireSupported();
         FieldSettings.MESSAGE.check(link, batch.metadata(), topic.name());
@@ -136,7 +159,7 @@ final class Producer {
     /** @param messages in wire form, with their deferrals if they are delayed */
     private record Stored(int count, ByteBuffer messages, boolean delayed, long alias) {}
 
-    private Stored storedForm(SentBatch batch, ByteBuffer plain) {
+    private Stored storedForm(SentBatch batch, ByteBuffer plain, SequenceIds ids) {
         boolean delayed = batch.deliverAtMs() > link.loop.node.nowMs().getAsLong();
         long alias = delayed ? aliases.next(batch.deliverAtMs(), link.loop.node.directory()) : 0;
         ScratchBytes<Declined> out = link.loop.converted;
@@ -154,6 +177,7 @@ final class Producer {
                 } else {
                     message.writeTo(reserve(out, message.sizeBytes(), maxBytes));
                 }
+                ids.add(message.ownSequence());
                 count[0]++;
             });
             return new Stored(count[0], out.copy(), delayed, alias);
@@ -181,25 +205,46 @@ final class Producer {
         return deferral.inPartition(Math.max(0, topic.name().partition()));
     }
 
-    private Future<Long> store(Stored batch) {
+    private Future<Long> store(Stored batch, SequenceIds ids) {
         if (failure != null || ended) {
             // The batch has waited for memory meanwhile.
             return Future.failedFuture(Refusal.of(ErrorCode.UNAVAILABLE, "an earlier send has failed"));
+        } else if (deduplication != null) {
+            return storeOnce(deduplication, batch, ids);
         } else if (!batch.delayed) {
             return owner.lanes
                     .append(topic.address(), batch.count, batch.messages, true)
                     .onFailure(cause -> {
                         if (cause instanceof Refusal refusal) {
-                            owner.lanes.refuseWaiting(topic.address(), refusal);
+                            owner.lanes.refuseWaiting(Target.of(topic.address()), refusal);
                         }
                     });
         }
         List<Future<Void>> stored = new ArrayList<>();
         for (int at = 0; at < batch.messages.limit(); at += MessageFormat.sizeBytes(batch.messages, at)) {
             ByteBuffer message = batch.messages.slice(at, MessageFormat.sizeBytes(batch.messages, at));
-            stored.add(owner.delayed.publish(topic.name().address(), message, true));
+            stored.add(owner.delayed.publish(whole, message, true));
         }
         return Future.all(stored).map(MessageId.offsetOfAlias(batch.alias));
+    }
+
+    /** The receipt of a duplicate follows those of all earlier sends, and so that of its original. */
+    private Future<Long> storeOnce(Deduplication known, Stored batch, SequenceIds ids) {
+        int duplicateCount = ids.duplicateCount(known.lastId());
+        if (duplicateCount == 0) {
+            return known.store(batch.count, batch.messages, batch.delayed, ids.highestId());
+        }
+        link.report("messages for " + whole + " were dropped as duplicates. If they are none, give each message of a"
+                + " producer a higher sequence id than the one before");
+        int at = 0;
+        for (int left = duplicateCount; left > 0; left--) {
+            at += MessageFormat.sizeBytes(batch.messages, at);
+        }
+        ByteBuffer rest = batch.messages.slice(at, batch.messages.limit() - at);
+        return rest.hasRemaining()
+                ? known.store(batch.count - duplicateCount, rest, batch.delayed, ids.highestId())
+                        .map(DUPLICATE)
+                : Future.succeededFuture(DUPLICATE);
     }
 
     private void decided(AsyncResult<Long> outcome) {
@@ -222,7 +267,8 @@ final class Producer {
 
     private void respond(Send send) {
         if (send.offset.succeeded()) {
-            MessageId first = MessageId.of(topic.ledger(), send.offset.result());
+            long offset = send.offset.result();
+            MessageId first = offset == DUPLICATE ? MessageId.NONE : MessageId.of(topic.ledger(), offset);
             link.send(Reply.receipt(id, send.sequence, send.highestSequence, first));
         } else if (failsAlone(send.offset.cause())) {
             long sequence = Math.max(send.sequence, send.highestSequence);
@@ -235,7 +281,7 @@ final class Producer {
                 // Java replaces the text of this refusal.
                 link.report("the sends of a producer were refused: " + why.reason);
             }
-            owner.dismiss(id, passes ? null : why.reason);
+            owner.dismiss(id, passes ? null : new Declined(ServerError.PRODUCER_BLOCKED, why.reason));
         }
     }
 
@@ -248,12 +294,28 @@ final class Producer {
         return stopped.future();
     }
 
-    /** Responds to no more sends. */
-    void end() {
+    /** Returns whether both use one name in a partition with deduplication. */
+    boolean sharesName(Deduplication other) {
+        return deduplication != null && deduplication.name().equals(other.name());
+    }
+
+    boolean isFenced() {
+        return deduplication != null && deduplication.isFenced();
+    }
+
+    /**
+     * Responds to no more sends.
+     *
+     * @param forGood whether its client has closed it
+     */
+    void end(boolean forGood) {
         ended = true;
         link.hold((long) -SEND_BYTES * sends.size());
         sends.clear();
         stop();
-        owner.lanes.closeIfIdle(topic.address());
+        owner.lanes.closeIfIdle(Target.of(topic.address()));
+        if (deduplication != null) {
+            deduplication.close(forGood);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.gatewaypulsar;
 
+import io.sluice.tenantmanager.api.QueueView;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AppendLanes;
@@ -33,7 +34,7 @@ final class Producers {
     private final Map<Long, Object> opening = new HashMap<>(2);
 
     /** Why a producer's pending sends must fail. */
-    private final Reopenings<String> blocks;
+    private final Reopenings<Declined> blocks;
 
     private boolean stopped;
 
@@ -49,10 +50,10 @@ final class Producers {
     /** A client that repeats the request sends all messages again that have no receipt. */
     Future<Reply> open(long requestId, ProducerRequest request) {
         long id = request.producerId();
-        String block = blocks.take(id);
-        forget(id);
+        Declined block = blocks.take(id);
+        forget(id, false);
         if (block != null) {
-            throw new Declined(ServerError.PRODUCER_BLOCKED, block);
+            throw block;
         }
         TopicName name = TopicName.parse(request.topic());
         topics.requirePublish(name);
@@ -65,15 +66,40 @@ final class Producers {
         opening.put(id, ticket);
         return found.compose(topic -> createSubscription(topic, request.firstSubscription()))
                 .compose(done -> schemas.register(name, request.schema()))
-                .map(version -> {
-                    add(id, ticket, found.result());
-                    return Reply.producerOpened(requestId, producerName, version);
-                })
+                .compose(version -> add(id, ticket, found.result(), producerName)
+                        .map(lastId -> Reply.producerOpened(requestId, producerName, lastId, version)))
                 .onComplete(ended -> opening.remove(id, ticket));
     }
 
-    private void add(long id, Object ticket, Topic topic) {
-        Producer producer = new Producer(this, id, topic);
+    /** Completes with the last sequence id of the producer's name, or with −1. */
+    private Future<Long> add(long id, Object ticket, Topic topic, String name) {
+        String setting = topics.deduplicationOf(topic.name().address());
+        QueueView partition = topics.queue(topic.address());
+        if (setting.isEmpty() || partition == null || !ticket.equals(opening.get(id))) {
+            add(id, ticket, new Producer(this, id, topic, null));
+            return Future.succeededFuture(-1L);
+        }
+        Deduplication ids = new Deduplication(this, topic, partition.lastingId(), setting, name);
+        if (open.values().stream().anyMatch(other -> other.sharesName(ids))) {
+            throw new Declined(ServerError.PRODUCER_BUSY, "the client has an open producer of that name: close it first");
+        }
+        return ids.open()
+                .map(opened -> {
+                    ids.whenLost(why -> dismiss(id, null));
+                    add(id, ticket, new Producer(this, id, topic, ids));
+                    return ids.lastId();
+                })
+                .onFailure(cause -> ids.close(false))
+                .recover(Refusal.on(ErrorCode.ALREADY_EXISTS, () -> Future.failedFuture(fenced())));
+    }
+
+    private static Declined fenced() {
+        return new Declined(
+                ServerError.PRODUCER_FENCED,
+                "another producer has taken this name over: give each running producer a name of its own");
+    }
+
+    private void add(long id, Object ticket, Producer producer) {
         String refusal = link.core.heap().refusal(producer.heapBytes());
         if (stopped || !ticket.equals(opening.get(id))) {
             throw new Declined(ServerError.SERVICE_NOT_READY, "the producer was closed while it was opened");
@@ -113,29 +139,31 @@ final class Producers {
                 ? Future.succeededFuture()
                 : producer.stop().onComplete(ended -> {
                     if (producer.equals(open.get(id))) {
-                        forget(id);
+                        forget(id, true);
                     }
                 });
     }
 
     /**
-     * Closes a producer after a send has failed. Its client opens it again.
+     * Closes a producer after a send has failed, or after it has lost its name. Its client opens it again.
      *
      * @param block why the client is to fail its pending sends; null if it is to repeat them
      */
-    void dismiss(long id, @Nullable String block) {
-        forget(id);
-        if (block != null) {
-            blocks.put(id, block);
+    void dismiss(long id, @Nullable Declined block) {
+        Producer producer = open.get(id);
+        Declined refusal = producer != null && producer.isFenced() ? fenced() : block;
+        forget(id, false);
+        if (refusal != null) {
+            blocks.put(id, refusal);
         }
         link.send(Reply.closeProducer(id));
     }
 
-    private void forget(long id) {
+    private void forget(long id, boolean forGood) {
         Producer producer = open.remove(id);
         if (producer != null) {
             link.core.heap().add(-producer.heapBytes());
-            producer.end();
+            producer.end(forGood);
         }
     }
 

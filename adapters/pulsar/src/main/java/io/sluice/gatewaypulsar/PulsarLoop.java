@@ -29,6 +29,7 @@ final class PulsarLoop implements LoopProtocol {
     final LoopServices services;
     final LinkMeters meters;
     final QueueChangeScheduler<Verdict> control;
+    final WatchScans scans;
     final BodyDecompressor bodies = new BodyDecompressor();
     final ScratchBytes<Declined> converted = new ScratchBytes<>(Producer::batchTooLarge);
     final StoredSchemas schemas = new StoredSchemas();
@@ -40,6 +41,7 @@ final class PulsarLoop implements LoopProtocol {
         this.services = services;
         this.meters = services.meters(PulsarProtocol.NAME);
         this.control = QueueChangeScheduler.ofVerdicts(services.timers());
+        this.scans = new WatchScans(services, node.directory());
         this.texts = new RefusalEventLimiter(services.timers());
     }
 

@@ -1,5 +1,9 @@
 package io.sluice.gatewaypulsar;
 
+import java.util.function.Function;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.gateway.spi.session.QueueChangeScheduler;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.QueueCreation;
 import io.sluice.protocol.GroupForm;
@@ -41,6 +45,36 @@ final class QueueChanges {
 
     Future<Verdict> createGroup(String group) {
         return run(group, () -> admin.createGroup(session.caller(), group, GroupForm.STREAM));
+    }
+
+    /** Runs any change of a queue. */
+    Future<Verdict> run(QueueAddress queue, Supplier<Future<Verdict>> attempt) {
+        return run(queue.toString(), attempt);
+    }
+
+    /** Applies the settings that follow from the queue's definition. If that changes first, they are derived again. */
+    Future<Verdict> change(QueueAddress queue, Function<QueueView, QueueAdmin.Settings> settings) {
+        long tenantId = session.caller().key().tenantId();
+        return run(queue, () -> {
+            QueueView before = loop.node.directory().queue(tenantId, queue);
+            if (before == null) {
+                return Future.succeededFuture(
+                        new Verdict.Refused(ErrorCode.NOT_FOUND, "", "there is no queue " + queue, 0));
+            }
+            return admin.changeIf(session.caller(), queue, before.version(), settings.apply(before))
+                    .map(verdict -> {
+                        QueueView now = loop.node.directory().queue(tenantId, queue);
+                        boolean wasOvertaken = verdict instanceof Verdict.Refused refused
+                                && refused.code() == ErrorCode.ALREADY_EXISTS
+                                && now != null
+                                && now.version() != before.version();
+                        return wasOvertaken ? QueueChangeScheduler.NOT_READY : verdict;
+                    });
+        });
+    }
+
+    Future<Verdict> delete(QueueAddress queue) {
+        return run(queue, () -> admin.softDelete(session.caller(), queue));
     }
 
     Future<Verdict> setPartitions(QueueAddress queue, long count) {

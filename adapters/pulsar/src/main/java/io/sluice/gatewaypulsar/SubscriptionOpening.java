@@ -96,6 +96,8 @@ final class SubscriptionOpening {
             return StartPosition.time(Math.max(0, nowMs - TimeUnit.SECONDS.toMillis(wish.rollbackSeconds())));
         } else if (!request.durable() && id != null) {
             return id.startIn(topic.ledger());
+        } else if (!wish.earliest() && wish.latestMs() > 0) {
+            return StartPosition.time(wish.latestMs());
         }
         return wish.earliest() ? StartPosition.EARLIEST : StartPosition.LATEST;
     }

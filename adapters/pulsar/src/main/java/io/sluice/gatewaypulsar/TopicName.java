@@ -5,8 +5,10 @@ import io.sluice.gatewaypulsar.wire.Declined;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The name of a topic, or of one of its partitions. Immutable.
@@ -86,6 +88,24 @@ record TopicName(String namespace, String local, int partition) {
 
     TopicName inPartition(int number) {
         return new TopicName(namespace, local, number);
+    }
+
+    /** Returns the names of so many partitions; for 0, this name. */
+    List<TopicName> partitions(int count) {
+        return count == 0
+                ? List.of(this)
+                : IntStream.range(0, count).mapToObj(this::inPartition).toList();
+    }
+
+    /** Returns what a pattern must match: the name of the whole topic, without its scheme. */
+    String withoutScheme() {
+        return namespace + "/" + local;
+    }
+
+    /** Removes the scheme from a pattern of topics. It may follow a flag, or the start of a quotation. */
+    static String patternWithoutScheme(String pattern) {
+        int at = pattern.indexOf(SCHEME);
+        return at < 0 ? pattern : pattern.substring(0, at) + pattern.substring(at + SCHEME.length());
     }
 
     @Override

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <em>Confined to:</em> the client's event loop.
  */
 final class Topics {
+    /** The label that turns deduplication on, with any value but {@code false}. */
+    static final String DEDUPLICATION = ClientDeclaration.PULSAR_PREFIX + "deduplication";
+
     private static final long NEW_RETENTION_MS = TimeUnit.DAYS.toMillis(7);
 
     /** For all partitions of a new topic together. A stream's option applies to each one. */
@@ -62,7 +65,7 @@ final class Topics {
                 || may.mayManage(stream.group(), stream.queue());
     }
 
-    private boolean mayManage(QueueAddress stream) {
+    boolean mayManage(QueueAddress stream) {
         return principal.permissions().mayManage(stream.group(), stream.queue());
     }
 
@@ -102,6 +105,20 @@ final class Topics {
         return queue.options().get(QueueOption.FORM) == GroupForm.STREAM;
     }
 
+    /** Returns an empty text if the stream has no deduplication. Another text makes it forget the earlier ids. */
+    static String deduplicationOf(QueueView stream) {
+        String setting = stream.labels().getOrDefault(DEDUPLICATION, "");
+        return setting.equals("false") ? "" : setting;
+    }
+
+    /** Returns the same for a topic, which may have been deleted. */
+    String deduplicationOf(QueueAddress whole) {
+        QueueView stream = queue(whole);
+        return stream == null || !FormatFeature.SEQUENCE_STEPS.isIn(loop.node.directory().version())
+                ? ""
+                : deduplicationOf(stream);
+    }
+
     /** Returns 0 for a topic without partitions. */
     static int partitionsOf(QueueView stream) {
         return stream.partitions() > 1 || stream.labels().containsKey(ClientDeclaration.PULSAR_PARTITIONED)
@@ -109,14 +126,26 @@ final class Topics {
                 : 0;
     }
 
+    /** Returns the queues of any form in the namespace's queue group. The map is immutable. */
+    Map<String, QueueView> queuesOf(String namespace) {
+        return loop.node.directory().queuesOf(principal.tenantId(), TopicName.groupOf(namespace));
+    }
+
+    /** Returns null unless the queue is a visible topic. */
+    private @Nullable TopicName nameOf(String namespace, String queue, QueueView view) {
+        String alias = view.options().get(QueueOption.ALIAS);
+        return isStream(view) && isVisible(new QueueAddress(TopicName.groupOf(namespace), queue))
+                ? new TopicName(namespace, alias.isEmpty() ? queue : alias, -1)
+                : null;
+    }
+
     /** Returns the visible topics of a namespace with the numbers of their partitions, by name. */
     Map<TopicName, Integer> list(String namespace) {
-        String group = TopicName.groupOf(namespace);
         Map<TopicName, Integer> found = new TreeMap<>(Comparator.comparing(TopicName::local));
-        loop.node.directory().queuesOf(principal.tenantId(), group).forEach((queue, view) -> {
-            if (isStream(view) && isVisible(new QueueAddress(group, queue))) {
-                String alias = view.options().get(QueueOption.ALIAS);
-                found.put(new TopicName(namespace, alias.isEmpty() ? queue : alias, -1), partitionsOf(view));
+        queuesOf(namespace).forEach((queue, view) -> {
+            TopicName name = nameOf(namespace, queue, view);
+            if (name != null) {
+                found.put(name, partitionsOf(view));
             }
         });
         return found;
@@ -125,12 +154,21 @@ final class Topics {
     /** As {@link #list}, but with a name for each partition in place of its topic's name. */
     List<String> listPartitions(String namespace) {
         List<String> names = new ArrayList<>();
-        list(namespace).forEach((name, count) -> {
-            for (int partition = count == 0 ? -1 : 0; partition < count; partition++) {
-                names.add(name.inPartition(partition).toString());
-            }
-        });
+        list(namespace).forEach((name, count) -> name.partitions(count).forEach(each -> names.add(each.toString())));
         return names;
+    }
+
+    /** Returns the part of {@link #listPartitions} that is of one queue, which may be missing. */
+    List<TopicName> partitionsOf(String namespace, String queue, @Nullable QueueView view) {
+        TopicName name = view == null ? null : nameOf(namespace, queue, view);
+        return view == null || name == null ? List.of() : name.partitions(partitionsOf(view));
+    }
+
+    /** Returns whether two definitions of a queue give the same names in a list. */
+    static boolean listsAlike(QueueView one, QueueView other) {
+        return isStream(one) == isStream(other)
+                && partitionsOf(one) == partitionsOf(other)
+                && one.options().get(QueueOption.ALIAS).equals(other.options().get(QueueOption.ALIAS));
     }
 
     /** Returns whether the topic has not been deleted since it was found. */

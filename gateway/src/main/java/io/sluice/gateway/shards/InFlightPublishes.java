@@ -199,7 +199,8 @@ public final class InFlightPublishes {
                 transaction,
                 publish.stamp(),
                 /* keyedDigest= */ 0,
-                publish.link());
+                publish.link(),
+ publish.step());
         ShardCommand command = shards.command(opened.route, opened.sender, payload);
         command = partitionZeroOnly ? command.forPartitionZero() : command;
         command = early ? command.confirmedEarly() : command;

@@ -6,6 +6,7 @@ import io.sluice.protocol.frame.Publish.Section;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.TagSettlement;
 import io.sluice.queuegroups.api.command.LinkStep;
+import io.sluice.queuegroups.api.command.SequenceStep;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     stream, and its confirm has an offset
  * @param link set if the batch copies messages from another tenant's stream. The batch is then atomic, and also
  *     advances the stored offset up to which that stream has been copied
+ * @param step set if the batch also raises the sequence number of a named producer. The batch is then atomic
  */
 public record Batch(
         int flags,
@@ -33,8 +35,9 @@ public record Batch(
         ByteBuffer messages,
         List<TagSettlement> settlements,
         @Nullable Stamp stamp,
-        @Nullable LinkStep link) {
-    /** Creates a batch that does not belong to a link between tenants. */
+        @Nullable LinkStep link,
+ @Nullable SequenceStep step) {
+    /** Creates a batch without a link between tenants, and without a step. */
     public Batch(
             int flags,
             long firstSequence,
@@ -43,7 +46,7 @@ public record Batch(
             ByteBuffer messages,
             List<TagSettlement> settlements,
             @Nullable Stamp stamp) {
-        this(flags, firstSequence, sections, receipts, messages, settlements, stamp, null);
+        this(flags, firstSequence, sections, receipts, messages, settlements, stamp, /* link= */ null, /* step= */ null);
     }
 
     /** Creates a batch that only publishes messages. */
@@ -65,7 +68,7 @@ public record Batch(
 
     /** Returns a copy of this batch whose messages are in another buffer of the same size. */
     public Batch withMessages(ByteBuffer others) {
-        return new Batch(flags, firstSequence, sections, receipts, others, settlements, stamp, link);
+        return new Batch(flags, firstSequence, sections, receipts, others, settlements, stamp, link, step);
     }
 
     /**
@@ -73,7 +76,7 @@ public record Batch(
      * lack of credit or for a rate limit.
      */
     public boolean passedThrottle() {
-        return stamp != null || link != null;
+        return stamp != null || link != null || step != null;
     }
 
     public int count() {

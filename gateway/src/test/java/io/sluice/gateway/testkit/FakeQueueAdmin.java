@@ -1,5 +1,6 @@
 package io.sluice.gateway.testkit;
 
+import io.sluice.tenantmanager.api.SubscriptionAdmin;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
@@ -177,6 +178,16 @@ public final class FakeQueueAdmin implements QueueAdmin {
                     new DeleteQueueCommand(++lastId, id));
         }
         return Future.succeededFuture(Verdict.ADMITTED);
+    }
+
+    @Override
+    public Future<Verdict> softDelete(Caller caller, QueueAddress queue) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public SubscriptionAdmin subscriptions() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

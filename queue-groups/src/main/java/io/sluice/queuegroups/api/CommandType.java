@@ -43,7 +43,7 @@ public enum CommandType {
     /** This and the following types come from gateways, on behalf of clients. */
     OPEN_PRODUCER(16, 1, 4, 6),
     CLOSE_PRODUCER(17),
-    PUBLISH(18, 1, 3, 4, 5, 6),
+    PUBLISH(18, 1, 3, 4, 5, 6, 7),
     SUBSCRIBE(19, 1, 3, 4, 5, 6, 7),
     UNSUBSCRIBE(20, 1, 3, 5, 6),
     SETTLE(21, 1, 5, 7),
@@ -178,15 +178,10 @@ public enum CommandType {
             case CLOSE_PRODUCER, PICK_MESSAGES -> 0b1;
             default -> 0;
         };
-        known |= this == PUBLISH && FormatFeature.TAKEOVER_BARRIER.isIn(layout) ? ShardCommand.FENCED : 0;
+        known |= this == PUBLISH ? publishFlags(layout) : 0;
         known |= (this == PUBLISH || this == PURGE_QUEUE) && FormatFeature.PARTITIONS.isIn(layout)
                 ? ShardCommand.PARTITION_ZERO_ONLY
                 : 0;
-        known |= this == PUBLISH && FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0;
-        known |= this == PUBLISH && FormatFeature.KAFKA_TRANSACTIONS.isIn(layout) ? ShardCommand.UNCOMMITTED : 0;
-        known |= this == PUBLISH && FormatFeature.KEYED_DIGESTS.isIn(layout) ? ShardCommand.KEYED_DIGEST : 0;
-        known |= this == PUBLISH && FormatFeature.EARLY_CONFIRMS.isIn(layout) ? ShardCommand.EARLY_CONFIRM : 0;
-        known |= this == PUBLISH && FormatFeature.SHARING.isIn(layout) ? ShardCommand.LINKED : 0;
         known |= this == FORWARD ? forwardFlags(layout) : 0;
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.PARTITION_POLICIES.isIn(layout) ? 0b1 : 0;
@@ -196,6 +191,16 @@ public enum CommandType {
                 ? ShardCommand.OTHER_SHARD_COUNTS
                 : 0;
         return supports(layout) && (flags & ~known) == 0;
+    }
+
+    private static int publishFlags(int layout) {
+        return (FormatFeature.TAKEOVER_BARRIER.isIn(layout) ? ShardCommand.FENCED : 0)
+ | (FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0)
+ | (FormatFeature.KAFKA_TRANSACTIONS.isIn(layout) ? ShardCommand.UNCOMMITTED : 0)
+ | (FormatFeature.KEYED_DIGESTS.isIn(layout) ? ShardCommand.KEYED_DIGEST : 0)
+ | (FormatFeature.EARLY_CONFIRMS.isIn(layout) ? ShardCommand.EARLY_CONFIRM : 0)
+ | (FormatFeature.SHARING.isIn(layout) ? ShardCommand.LINKED : 0)
+ | (FormatFeature.SEQUENCE_STEPS.isIn(layout) ? ShardCommand.SEQUENCED : 0);
     }
 
     private int heapFlags(int layout) {

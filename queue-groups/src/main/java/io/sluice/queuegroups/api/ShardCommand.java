@@ -93,6 +93,9 @@ public record ShardCommand(
     /** Flag of PUBLISH, from layout 6: the command is one batch of a link, and moves the link's cursor. */
     public static final int LINKED = 0x4000;
 
+    /** Flag of PUBLISH, from layout 7: the command is one batch, and raises a named producer's sequence number. */
+    public static final int SEQUENCED = 0x2000;
+
     /** Flag of DEFINE_QUEUE and FORWARD, from layout 4: see {@link FormatFeature#LOSSLESS_REDEFINITION}. */
     public static final int LOSSLESS = 0x2000;
 

@@ -1,5 +1,9 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import java.util.stream.LongStream;
 import static io.sluice.queuegroups.machine.CompactedStream.QUEUE;
 import static io.sluice.queuegroups.machine.CompactedStream.TOMBSTONE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -83,6 +87,25 @@ final class CompactionTest {
         assertThat(taker.ids()).containsExactly(1L);
         taker.ack(1);
         assertThat(taker.ids()).containsExactly(3L);
+    }
+
+    @Test
+    void keepUnackedHoldsCompactionAtTheSlowestDurableSubscription() {
+        s.h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        s.define(Map.of("keepUnacked", true));
+        Clients.Taker taker = s.clients.subscribe(QUEUE, 1, new SubscriptionSpec("slow", "", true));
+        s.send("a", "a", "a", "-a", "a");
+        s.compactAfter(LAG_MS);
+        assertThat(s.offsets()).hasSize(5);
+
+        taker.ack(1);
+        taker.ack(2);
+        s.h.restart();
+        s.compactAfter(10 * TOMBSTONE_MS);
+        assertThat(s.offsets()).containsExactly(2L, 3L, 4L, 5L);
+        LongStream.rangeClosed(3, 5).forEach(taker::ack);
+        s.compactAfter(LAG_MS);
+        assertThat(s.offsets()).containsExactly(5L);
     }
 
     @Test

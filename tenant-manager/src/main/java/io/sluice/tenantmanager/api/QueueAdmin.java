@@ -75,6 +75,11 @@ public interface QueueAdmin {
     /** Deletes a queue with its messages; {@code ALREADY_EXISTS} while another queue sends its dead letters there. */
     Future<Verdict> delete(Caller caller, QueueAddress queue);
 
+    /** Like {@link #delete}, but with the default grace period for an undeletion, if that is possible. */
+    Future<Verdict> softDelete(Caller caller, QueueAddress queue);
+
+    SubscriptionAdmin subscriptions();
+
     /**
      * Drops all messages that are not delivered to a consumer, and also the unacked messages of pull requests. It also
      * clears the queue's deduplication history.

@@ -154,9 +154,10 @@ class KeepUnackedIT {
     }
 
     @Test
-    void compactionIsRefusedAndAnotherTypeEndsTheOption() {
-        assertThatThrownBy(() -> account.admin("PATCH", QUEUE, "{\"compact\":true}"))
-                .hasMessageContaining("cannot have both keepUnacked and compact");
+    void aTtlNeedsTheOptionAndAnotherTypeEndsBoth() {
+        admin("PATCH", QUEUE + "?force=true", "{'ttlMs':3600000}");
+        assertThatThrownBy(() -> account.admin("PATCH", QUEUE + "?force=true", "{\"keepUnacked\":false}"))
+                .hasMessageContaining("cannot have ttlMs without keepUnacked");
         admin("PATCH", QUEUE + "?force=true", "{'form':'topic'}");
         assertThat(admin("GET", QUEUE, "").getBoolean("keepUnacked", false)).isFalse();
     }

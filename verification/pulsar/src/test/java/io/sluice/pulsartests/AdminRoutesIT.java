@@ -1,5 +1,6 @@
 package io.sluice.pulsartests;
 
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,6 +73,60 @@ final class AdminRoutesIT {
         assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/events?kind=setting-ignored", ""))
                 .contains("'message_ttl_in_seconds' has no effect", "shop.us", "'bundle' has no effect")
                 .doesNotContain("'bundles'", "includeSystemTopic");
+    }
+
+    private JsonObject sluice(String method, String path) throws IOException {
+        return new JsonObject(cluster.node(0).admin(method, "/v1/tenants/" + tenant + "/groups/pulsar/queues/" + path, ""));
+    }
+
+    @Test
+    void policiesAreOptionsOfTheStreamInAnyOrder() throws Exception {
+        String topic = TOPICS + "/rates";
+        create(topic, "");
+        assertRefused(admin.call("POST", topic + "/retention", "{\"retentionTimeInMinutes\": 5}"), 412, "InMB is missing");
+        admin.call("POST", topic + "/retention", "{\"retentionTimeInMinutes\": 5, \"retentionSizeInMB\": 64}");
+        admin.call("POST", topic + "/messageTTL?messageTTL=60", "");
+        assertThat(sluice("GET", "rates").getMap())
+                .containsAllEntriesOf(Map.of("maxAgeMs", 300_000, "maxBytes", 64 << 20, "ttlMs", 60_000))
+                .doesNotContainEntry("evictAcked", true);
+
+        admin.call("POST", topic + "/compactionThreshold", "1000");
+        admin.call("DELETE", topic + "/compactionThreshold", "");
+        assertThat(sluice("GET", "rates").getMap())
+                .containsAllEntriesOf(Map.of("compact", true, "keepUnacked", true, "compactionLagMs", 300_000))
+                .containsEntry("maxBytes", 0)
+                .doesNotContainEntry("maxAgeMs", 300_000);
+        assertThat(admin.call("GET", topic + "/retention", "").body()).contains(":64");
+        assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/events?kind=setting-ignored", ""))
+                .contains("retentionSizeInMB with compaction", "no compactionThreshold after a compaction");
+    }
+
+    @Test
+    void deletionsNeedManageAndCanBeUndone() throws Exception {
+        String topic = TOPICS + "/bills";
+        AdminCalls reader = as(PulsarAccess.addKey(cluster, tenant, "reader", "consume:pulsar/bills"));
+        create(topic + "/partitions", "2");
+        assertThat(reader.status("PUT", topic + "/subscription/audit", "")).isEqualTo(204);
+        for (String call : List.of(
+                "DELETE /partitions",
+                "DELETE /subscription/audit",
+                "POST /subscription/audit/skip_all",
+                "POST /subscription/audit/resetcursor/1",
+                "DELETE /retention",
+                "PUT /compaction")) {
+            String[] words = call.split(" ", -1);
+            assertRefused(reader.call(words[0], topic + words[1], ""), 403, "permission to manage");
+        }
+        assertRefused(reader.call("GET", TOPICS + "/other/stats", ""), 403, "permission");
+
+        assertThat(admin.status("DELETE", topic + "/subscription/audit", "")).isEqualTo(204);
+        assertThat(list(reader, topic + "/subscriptions")).isEmpty();
+        sluice("POST", "bills/subscriptions/audit/undelete");
+        assertRefused(admin.call("DELETE", topic, ""), 409, "delete it as a partitioned topic");
+        assertThat(admin.status("DELETE", topic + "/partitions", "")).isEqualTo(204);
+        assertThat(list(admin, TOPICS)).isEmpty();
+        sluice("POST", "bills/undelete");
+        assertThat(list(reader, topic + "/subscriptions")).containsExactly("audit");
     }
 
     @Test
@@ -148,14 +203,14 @@ final class AdminRoutesIT {
                 "GET clusters",
                 "GET tenants/public",
                 "GET " + TOPICS + "/orders",
-                "GET " + TOPICS + "/orders/stats",
-                "PUT " + TOPICS + "/orders/subscription/billing",
+                "GET " + TOPICS + "/orders/internalStats",
+                "POST namespaces/public/default/deduplication",
                 "PUT non-persistent/public/default/orders",
                 "GET schemas/public/default/orders/schema",
                 "DELETE namespaces/public/default",
-                "DELETE " + TOPICS + "/orders")) {
+                "POST " + TOPICS + "/orders/terminate")) {
             String[] words = call.split(" ", -1);
-            assertRefused(admin.call(words[0], words[1], ""), 501, "use Sluice's admin API");
+            assertRefused(admin.call(words[0], words[1], ""), 501, "use Sluice's own");
         }
         assertThat(list(admin, TOPICS)).containsExactly(PREFIX + "orders");
     }

@@ -29,8 +29,8 @@ final class HomePulsar implements AutoCloseable {
         command.addAll(List.of("-cp", JARS.resolve("*").toString(), "../benchmark/peers/PulsarNode.java"));
         // Sluice's streams keep acked messages for seeks, and Pulsar does so only with a retention.
         command.addAll(List.of("defaultRetentionTimeInMinutes=60", "defaultRetentionSizeInMB=256"));
-        // No script uses policies of topics, whose own topics would only take time.
-        command.addAll(List.of("systemTopicEnabled=false", "topicLevelPoliciesEnabled=false"));
+        // By default, Pulsar looks for expired messages every five minutes.
+        command.add("messageExpiryCheckIntervalInMinutes=1");
         // A loaded machine must not make it give up its only bookie.
         command.addAll(List.of("bookkeeperClientTimeoutInSeconds=300", "bookkeeperClientHealthCheckEnabled=false"));
         process = new ProcessBuilder(command)

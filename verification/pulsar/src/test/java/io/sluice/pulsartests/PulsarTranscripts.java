@@ -72,6 +72,14 @@ final class PulsarTranscripts {
         scripts.put("readers-single", script -> PositionScripts.readers(script, false));
         scripts.put("readers-seeking", PositionScripts::readerSeeks);
         scripts.put("receipts", PositionScripts::receiptsInABatch);
+        scripts.put("watchers", PolicyScripts::watchers);
+        scripts.put("policies", PolicyScripts::policies);
+        scripts.put("deduplication", PolicyScripts::deduplication);
+        scripts.put("ttl", PolicyScripts::ttl);
+        scripts.put("compaction", PolicyScripts::compaction);
+        scripts.put("subscriptions-plain", script -> PolicyScripts.subscriptions(script, 0));
+        scripts.put("subscriptions-wide", script -> PolicyScripts.subscriptions(script, 2));
+        scripts.put("reset", PolicyScripts::resetBesideAConsumer);
         scripts.put("mistakes-consumers", MistakeScripts::consumers);
         scripts.put("mistakes-producers", MistakeScripts::producers);
         scripts.put("mistakes-topics", MistakeScripts::topics);

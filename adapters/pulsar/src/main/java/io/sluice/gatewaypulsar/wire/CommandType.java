@@ -42,6 +42,10 @@ public enum CommandType {
     ACK_RESPONSE(38, 0),
     GET_OR_CREATE_SCHEMA(39, 1),
     GET_OR_CREATE_SCHEMA_RESPONSE(40, 0),
+    WATCH_TOPIC_LIST(64, 1),
+    WATCH_TOPIC_LIST_SUCCESS(65, 0),
+    WATCH_TOPIC_UPDATE(66, 0),
+    WATCH_TOPIC_LIST_CLOSE(67, 1),
     /** Any other. Those that Pulsar has today begin with their request id. */
     OTHER(0, 1);
 

@@ -11,6 +11,9 @@ import io.sluice.protocol.StartPosition;
  * @param batchIndex the place in a producer's batch, whose first message has the entry; 0 for none
  */
 public record MessageId(long ledger, long entry, int batchIndex) {
+    /** The id in the receipt of a duplicate. */
+    public static final MessageId NONE = new MessageId(-1, -1, 0);
+
     /** The place before the first message. Before format version 7, each delayed message had it too. */
     public static final long NO_ENTRY = -1;
 

@@ -13,6 +13,7 @@ public record Reply(CommandType type, FieldWriter fields) {
     /** Clients reach this address through their service URL, so they never resolve it. */
     private static final String BROKER = "://sluice.invalid:6650";
 
+    private static final int TOPIC_WATCHERS = 4;
     private static final int METADATA_WITHOUT_CREATION = 5;
 
     private static FieldWriter first(long value) {
@@ -26,7 +27,7 @@ public record Reply(CommandType type, FieldWriter fields) {
                         .text(1, "Sluice")
                         .number(2, PROTOCOL_VERSION)
                         .number(3, maxMessageBytes)
-                        .message(4, new FieldWriter().flag(METADATA_WITHOUT_CREATION, true)));
+                        .message(4, new FieldWriter().flag(TOPIC_WATCHERS, true).flag(METADATA_WITHOUT_CREATION, true)));
     }
 
     /** Asks the client for its current token. */
@@ -104,11 +105,28 @@ public record Reply(CommandType type, FieldWriter fields) {
         return new Reply(CommandType.GET_TOPICS_RESPONSE, fields);
     }
 
-    /** @param schemaVersion empty without a schema */
-    public static Reply producerOpened(long requestId, String name, byte[] schemaVersion) {
+    /** The hash of the list is empty, so that the client compares the names. */
+    public static Reply watching(long requestId, long watcherId, List<String> names) {
+        FieldWriter fields = first(requestId).number(2, watcherId);
+        names.forEach(name -> fields.text(3, name));
+        return new Reply(CommandType.WATCH_TOPIC_LIST_SUCCESS, fields.text(4, ""));
+    }
+
+    public static Reply topicsChanged(long watcherId, List<String> added, List<String> deleted) {
+        FieldWriter fields = first(watcherId);
+        added.forEach(name -> fields.text(2, name));
+        deleted.forEach(name -> fields.text(3, name));
+        return new Reply(CommandType.WATCH_TOPIC_UPDATE, fields.text(4, ""));
+    }
+
+    /**
+     * @param lastSequence −1 if there is none
+     * @param schemaVersion empty without a schema
+     */
+    public static Reply producerOpened(long requestId, String name, long lastSequence, byte[] schemaVersion) {
         return new Reply(
                 CommandType.PRODUCER_SUCCESS,
-                first(requestId).text(2, name).number(3, -1).bytes(4, schemaVersion));
+                first(requestId).text(2, name).number(3, lastSequence).bytes(4, schemaVersion));
     }
 
     public static Reply receipt(long producerId, long sequence, long highestSequence, MessageId id) {

@@ -17,7 +17,10 @@ public enum ServerError {
     TOPIC_NOT_FOUND(11),
     CONSUMER_NOT_FOUND(13),
     TOO_MANY_REQUESTS(14),
-    NOT_ALLOWED(22);
+    PRODUCER_BUSY(16),
+    NOT_ALLOWED(22),
+    /** It ends a producer for good, and fails its pending sends. */
+    PRODUCER_FENCED(25);
 
     public final int code;
 

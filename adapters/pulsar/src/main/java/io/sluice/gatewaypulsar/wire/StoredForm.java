@@ -40,6 +40,7 @@ public final class StoredForm {
     /** The current message in wire form, up to its body. The body stays in the payload. */
     private final ByteBuf head = Unpooled.buffer(128);
 
+    private long ownSequence;
     private int bodyAt;
     private int bodyBytes;
 
@@ -69,6 +70,11 @@ public final class StoredForm {
         return this;
     }
 
+    /** Returns the sequence id of the current message, or −1 if it has none of its own. */
+    public long ownSequence() {
+        return ownSequence;
+    }
+
     /** Returns the size of the current message in wire form. */
     public int sizeBytes() {
         return head.readableBytes() + bodyBytes;
@@ -83,6 +89,7 @@ public final class StoredForm {
     @SuppressWarnings("ReferenceEquality") // See the parameter "own" of convert.
     private Message withoutBody(Fields own, int index) {
         Metadata.Layout layout = own == batch ? PLAIN : Metadata.BATCHED;
+        ownSequence = own.number(layout.sequence(), -1);
         origin.clear();
         batch.copyBytes(Metadata.PRODUCER_NAME, origin, Metadata.PRODUCER_NAME);
         origin.number(Metadata.SEQUENCE, own.number(layout.sequence(), batch.number(Metadata.SEQUENCE) + index));

@@ -43,11 +43,12 @@ public record SubscribeRequest(
     }
 
     /**
-     * Where a new subscription begins. A durable one goes only by {@code earliest}.
+     * Where a new subscription begins. A durable one goes only by {@code earliest} and {@code latestMs}.
      *
      * @param rollbackSeconds not 0 for a start so long ago
+     * @param latestMs not 0 for the time that takes the place of the latest position
      */
-    public record Start(boolean earliest, @Nullable MessageId id, long rollbackSeconds) {}
+    public record Start(boolean earliest, @Nullable MessageId id, long rollbackSeconds, long latestMs) {}
 
     /** @throws Declined if the consumer needs a feature that Sluice lacks */
     public static SubscribeRequest read(Fields fields) {
@@ -68,7 +69,7 @@ public record SubscribeRequest(
                 fields.number(4),
                 durable ? 0 : fields.text(CONSUMER_NAME).hashCode(),
                 durable,
-                new Start(fields.number(13) == 1, id, fields.number(16)),
+                new Start(fields.number(13) == 1, id, fields.number(16), /* latestMs= */ 0),
                 fields.flag(15, true),
                 fields.number(19, -1),
                 rank(fields, Type.values()[(int) type]));
@@ -79,6 +80,13 @@ public record SubscribeRequest(
         long nameId = 1 + Integer.toUnsignedLong(fields.text(CONSUMER_NAME).hashCode());
         int priority = ConsumerRank.nearestPriority(-(long) (int) fields.number(PRIORITY_LEVEL));
         return new ConsumerRank(priority, type == Type.FAILOVER ? nameId : 0);
+    }
+
+    /** Returns this request with a start that is not later than that time. */
+    public SubscribeRequest startingBy(long timeMs) {
+        Start earlier = new Start(start.earliest, /* id= */ null, start.rollbackSeconds, timeMs);
+        return new SubscribeRequest(
+                topic, subscription, type, consumerId, consumerNameHash, durable, earlier, creates, epoch, rank);
     }
 
     /** Returns whether one consumer gets all messages in order, and so may ack cumulatively. */

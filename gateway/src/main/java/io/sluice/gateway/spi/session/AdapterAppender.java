@@ -12,6 +12,7 @@ import io.sluice.protocol.Stamp;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.command.LinkStep;
+import io.sluice.queuegroups.api.command.SequenceStep;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -183,7 +184,22 @@ public final class AdapterAppender {
      * @param messages in wire form; the caller must not modify them afterwards
      */
     public void append(QueueAddress partition, Stamp stamp, int count, ByteBuffer messages, Appended outcome) {
-        append(partition, stamp, null, count, messages, outcome);
+        append(partition, new Marks(stamp, null, null), count, messages, outcome);
+    }
+
+    /**
+     * Appends a batch under the same conditions, and raises the sequence number of a named producer with it.
+     *
+     * @param stamp null if the messages are deferred; the confirm then has no offset
+     */
+    void append(
+            QueueAddress partition,
+            @Nullable Stamp stamp,
+            @Nullable SequenceStep step,
+            int count,
+            ByteBuffer messages,
+            Appended outcome) {
+        append(partition, new Marks(stamp, null, step), count, messages, outcome);
     }
 
     /**
@@ -193,13 +209,15 @@ public final class AdapterAppender {
      * @param step advances the stored offset up to which that stream has been copied, atomically with the batch
      */
     public void append(QueueAddress partition, LinkStep step, int count, ByteBuffer messages, Appended outcome) {
-        append(partition, null, step, count, messages, outcome);
+        append(partition, new Marks(null, step, null), count, messages, outcome);
     }
+
+    /** What makes a batch safe to repeat. */
+    private record Marks(@Nullable Stamp stamp, @Nullable LinkStep link, @Nullable SequenceStep step) {}
 
     private void append(
             QueueAddress partition,
-            @Nullable Stamp stamp,
-            @Nullable LinkStep step,
+            Marks marks,
             int count,
             ByteBuffer messages,
             Appended outcome) {
@@ -209,6 +227,6 @@ public final class AdapterAppender {
         long sequence = open.nextSequence();
         producer.unanswered.put(sequence, outcome);
         open.append(
-                new Batch(Publish.ATOMIC, sequence, section, List.of(), messages.duplicate(), List.of(), stamp, step));
+                new Batch(Publish.ATOMIC, sequence, section, List.of(), messages.duplicate(), List.of(), marks.stamp, marks.link, marks.step));
     }
 }

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import io.sluice.queuegroups.api.command.SequenceStep;
+import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -67,7 +69,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
     private final AdapterSession session;
     private final AdapterAppender appender;
     private final Consumer<Boolean> whenFull;
-    private final Map<QueueAddress, Lane> lanes = new HashMap<>();
+    private final Map<Target, Lane> lanes = new HashMap<>();
 
     /** The lanes that have appends, in the order in which they will be served. */
     private final Set<Lane> busy = new LinkedHashSet<>();
@@ -78,9 +80,29 @@ public final class AppendLanes implements AdapterAppender.Listener {
     private boolean sendPlanned;
     private boolean ticking;
 
-    private record Append(int count, ByteBuffer messages, boolean patient, long sinceMs, Promise<Long> stored) {
+    /**
+     * Names a lane.
+     *
+     * @param producer the name of the producer whose sequence number the lane's batches raise; empty for none
+     * @param defers whether the messages are deferred, and so get no offsets. That needs a producer
+     */
+    public record Target(QueueAddress partition, String producer, boolean defers) {
+        public static Target of(QueueAddress partition) {
+            return new Target(partition, "", /* defers= */ false);
+        }
+    }
+
+    /** Raises the last sequence number of a named producer from {@code expected} to {@code next}. */
+    public record Step(long expected, long next) {}
+
+    private record Append(int count, ByteBuffer messages, @Nullable Step step, boolean patient, long sinceMs, Promise<Long> stored) {
         long heapBytes() {
             return (long) APPEND_BYTES + messages.remaining();
+        }
+
+        /** Returns whether their steps leave no gap. The gap of a refused append must reach the shard as a conflict. */
+        boolean follows(Append earlier) {
+            return step == null || earlier.step == null || step.expected() == earlier.step.next();
         }
     }
 
@@ -104,7 +126,17 @@ public final class AppendLanes implements AdapterAppender.Listener {
      *     a refusal. {@link #MAX_OUTAGE_MS} still limits their retries
      */
     public Future<Long> append(QueueAddress partition, int count, ByteBuffer messages, boolean patient) {
-        Lane lane = lanes.get(partition);
+        return append(Target.of(partition), count, messages, /* step= */ null, patient);
+    }
+
+    /**
+     * Appends as above. Deferred messages complete with 0. {@code CONFLICT} means that the step was not taken now, so
+     * the caller must open its named producer again.
+     *
+     * @param step continues the last step of the same target; null if the target has no producer
+     */
+    public Future<Long> append(Target target, int count, ByteBuffer messages, @Nullable Step step, boolean patient) {
+        Lane lane = lanes.get(target);
         if (lane == null) {
             HeapCharge heap = session.core.heap();
             String refusal = lanes.isEmpty() || patient ? null : heap.refusal(LANE_HEAP_BYTES);
@@ -112,10 +144,10 @@ public final class AppendLanes implements AdapterAppender.Listener {
                 return Future.failedFuture(Refusal.of(ErrorCode.QUOTA_EXCEEDED, refusal));
             }
             heap.add(LANE_HEAP_BYTES);
-            lane = new Lane(partition);
-            lanes.put(partition, lane);
+            lane = new Lane(target);
+            lanes.put(target, lane);
         }
-        Append append = new Append(count, messages, patient, session.nowMs(), Promise.promise());
+        Append append = new Append(count, messages, step, patient, session.nowMs(), Promise.promise());
         lane.waiting.add(append);
         busy.add(lane);
         charge(append, 1);
@@ -125,20 +157,20 @@ public final class AppendLanes implements AdapterAppender.Listener {
     }
 
     /**
-     * Refuses the partition's appends that have not been sent yet, so that they do not overtake one that has failed.
+     * Refuses the lane's appends that have not been sent yet, so that they do not overtake one that has failed.
      */
-    public void refuseWaiting(QueueAddress partition, Refusal refusal) {
-        Lane lane = lanes.get(partition);
+    public void refuseWaiting(Target target, Refusal refusal) {
+        Lane lane = lanes.get(target);
         if (lane != null) {
             lane.refuseWaiting(refusal);
         }
     }
 
-    /** Frees the partition's lane, unless it has appends. */
-    public void closeIfIdle(QueueAddress partition) {
-        Lane lane = lanes.get(partition);
+    /** Frees the lane, unless it has appends. */
+    public void closeIfIdle(Target target) {
+        Lane lane = lanes.get(target);
         if (lane != null && lane.waiting.isEmpty() && lane.batch.isEmpty()) {
-            lanes.remove(partition);
+            lanes.remove(target);
             busy.remove(lane);
             session.core.heap().add(-LANE_HEAP_BYTES);
         }
@@ -227,6 +259,8 @@ public final class AppendLanes implements AdapterAppender.Listener {
 
     private final class Lane implements AdapterAppender.Appended {
         final QueueAddress address;
+        final String producer;
+        final boolean defers;
         final ArrayDeque<Append> waiting = new ArrayDeque<>(2);
 
         /** The appends of the current batch. They have been sent at least once, and have no outcome yet. */
@@ -244,8 +278,10 @@ public final class AppendLanes implements AdapterAppender.Listener {
         private long deadlineMs = Long.MAX_VALUE;
         private long refusedBytes;
 
-        Lane(QueueAddress address) {
-            this.address = address;
+        Lane(Target target) {
+            this.address = target.partition;
+            this.producer = target.producer;
+            this.defers = target.defers;
         }
 
         /** Sends the lane's next batch, or retries its current one. Returns whether a batch was sent. */
@@ -272,8 +308,15 @@ public final class AppendLanes implements AdapterAppender.Listener {
             inFlight = true;
             chargeRefused(0);
             claim = new Claim();
-            appender.append(address, new Stamp(producerId, 0, sequence, true), count, joined(bytes), this);
+            Stamp stamp = defers ? null : new Stamp(producerId, 0, sequence, true);
+            appender.append(address, stamp, joinedStep(), count, joined(bytes), this);
             return true;
+        }
+
+        private @Nullable SequenceStep joinedStep() {
+            Step first = batch.getFirst().step;
+            Step last = batch.getLast().step;
+            return first == null || last == null ? null : new SequenceStep(producer, first.expected, last.next);
         }
 
         /** Joins only as many appends as the rate limits admit now, but at least one. */
@@ -286,7 +329,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
             for (Append append : waiting) {
                 count += append.count;
                 bytes += append.messages.remaining();
-                if (!next.isEmpty() && (count > room.count() || bytes > maxBytes)) {
+                if (!next.isEmpty() && (count > room.count() || bytes > maxBytes || !append.follows(next.getLast()))) {
                     break;
                 }
                 next.add(append);
@@ -310,6 +353,15 @@ public final class AppendLanes implements AdapterAppender.Listener {
                 sequence = Stamp.next(sequence, append.count);
                 append.stored.complete(offset);
                 offset += append.count;
+            }
+        }
+
+        @Override
+        public void storedWithoutOffset() {
+            if (defers) {
+                endBatch().forEach(append -> append.stored.complete(0L));
+            } else {
+                AdapterAppender.Appended.super.storedWithoutOffset();
             }
         }
 

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * {@link ShardCommand#STAMPED}, the producer stamp follows the only section:
  * {@code u64 producerId, u32 epoch, u32 sequence, u8 leads}. Layout 5 adds {@link ShardCommand#UNCOMMITTED}. Layout 6
  * adds {@link ShardCommand#KEYED_DIGEST}: {@code u64 digest} follows the producer stamp. It also adds
- * {@link ShardCommand#LINKED}: a {@link LinkStep} follows the only section.
+ * {@link ShardCommand#LINKED}: a {@link LinkStep} follows the only section. Layout 7 adds
+ * {@link ShardCommand#SEQUENCED}: a {@link SequenceStep} precedes the messages.
  *
  * @param atomic flag 1: the machine stores all messages or none. Otherwise it stores those that fit, and rejects the
  *     rest
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param stamp the producer stamp of a Kafka batch, or null
  * @param keyedDigest the digest of a batch with a producer stamp in an encrypted entry; otherwise 0
  * @param link moves the cursor of a link if the messages are stored, or null
+ * @param step raises the sequence number of a named producer if the messages are stored, or null
  */
 public record PublishCommand(
         int epoch,
@@ -48,7 +50,8 @@ public record PublishCommand(
         @Nullable TransactionParts transaction,
         @Nullable Stamp stamp,
         long keyedDigest,
-        @Nullable LinkStep link)
+        @Nullable LinkStep link,
+        @Nullable SequenceStep step)
         implements Payload {
 
     private static final int ATOMIC = 1;
@@ -102,7 +105,7 @@ public record PublishCommand(
             ByteBuffer messages,
             @Nullable TransactionParts transaction,
             @Nullable Stamp stamp) {
-        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, stamp, /* keyedDigest= */ 0, null);
+        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, stamp, /* keyedDigest= */ 0, /* link= */ null, /* step= */ null);
     }
 
     /** Creates a command without a producer stamp. */
@@ -189,6 +192,9 @@ public record PublishCommand(
 
     @Override
     public int layout() {
+        if (step != null) {
+            return FormatFeature.SEQUENCE_STEPS.since();
+        }
         if (link != null) {
             return FormatFeature.SHARING.since();
         }
@@ -222,6 +228,7 @@ public record PublishCommand(
                 | (stamp != null && stamp.transactional() ? ShardCommand.UNCOMMITTED : 0)
                 | (keyedDigest == 0 ? 0 : ShardCommand.KEYED_DIGEST)
                 | (link == null ? 0 : ShardCommand.LINKED)
+                | (step == null ? 0 : ShardCommand.SEQUENCED)
                 | (isRouted() ? ROUTED : 0);
     }
 
@@ -259,6 +266,9 @@ public record PublishCommand(
         if (link != null) {
             link.write(out);
         }
+        if (step != null) {
+            step.write(out);
+        }
     }
 
     /**
@@ -269,7 +279,7 @@ public record PublishCommand(
     public ShardCommand withKeyedDigest(ShardCommand original, long digest) {
         ByteBuffer all = original.tail().hasRemaining() ? original.tail() : messages;
         ShardCommand made = new PublishCommand(
-                        epoch, firstSequence, atomic, sections, acks, all, transaction, stamp, digest, link)
+                        epoch, firstSequence, atomic, sections, acks, all, transaction, stamp, digest, link, step)
                 .from(original.tenantId(), original.groupId(), original.origin(), original.sender());
         return new ShardCommand(
                 made.type(),
@@ -330,9 +340,17 @@ public record PublishCommand(
         Stamp stamp = (in.flags() & ShardCommand.STAMPED) == 0 ? null : readStamp(in, sectionCount);
         long digest = (in.flags() & ShardCommand.KEYED_DIGEST) == 0 ? 0 : in.i64();
         LinkStep link = (in.flags() & ShardCommand.LINKED) == 0 ? null : readLink(in, sectionCount);
+        SequenceStep step = (in.flags() & ShardCommand.SEQUENCED) == 0 ? null : readStep(in, sectionCount);
         boolean atomic = (in.flags() & ATOMIC) != 0;
         return new PublishCommand(
-                epoch, firstSequence, atomic, sections, acks, in.rest(), transaction, stamp, digest, link);
+                epoch, firstSequence, atomic, sections, acks, in.rest(), transaction, stamp, digest, link, step);
+    }
+
+    private static SequenceStep readStep(PayloadReader in, int sectionCount) {
+        if (sectionCount != 1 || (in.flags() & (ATOMIC | ACKS | TRANSACTION | ROUTED | ShardCommand.LINKED)) != ATOMIC) {
+            throw in.malformed("it raises a sequence number, and is not one atomic batch for one queue");
+        }
+        return SequenceStep.read(in);
     }
 
     private static LinkStep readLink(PayloadReader in, int sectionCount) {

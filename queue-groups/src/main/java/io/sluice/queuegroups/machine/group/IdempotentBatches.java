@@ -17,6 +17,9 @@ import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import io.sluice.queuegroups.machine.transaction.TransactionBranches;
 import java.nio.ByteBuffer;
 import java.util.List;
+import io.sluice.queuegroups.api.command.SequenceStep;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.machine.entry.CommandReader;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,12 @@ import org.jspecify.annotations.Nullable;
  * {@link ProducerSequences} has the producer's {@link ProducerBatchHistory}.
  */
 final class IdempotentBatches {
+    private static final Refused OPEN_TRANSACTION =
+            new Refused(ErrorCode.FORBIDDEN, "the producer has an open transaction: mark its batches as transactional");
+    private static final Refused NO_TRANSACTION = new Refused(
+            ErrorCode.ALREADY_EXISTS,
+            "the transaction is not open: it has timed out or was aborted, or another producer has its id");
+
     private final GroupMachine group;
     private final Queues queues;
     private final ProducerSequences sequences;
@@ -46,7 +55,8 @@ final class IdempotentBatches {
      *
      * @param digest identifies the batch's contents; see {@link ProducerSequences#digestOf}
      */
-    void append(PublishCommands.Part batch, Stamp stamp, long digest, ByteBuffer entry, PublishOutcomes outcomes) {
+    void append(PublishCommands.Part batch, PublishCommand publish, long digest, CommandReader command, PublishOutcomes outcomes) {
+        Stamp stamp = Objects.requireNonNull(publish.stamp());
         Queue queue = batch.queue();
         int count = batch.count();
         if (queue == null) {
@@ -57,18 +67,9 @@ final class IdempotentBatches {
         GroupTransactions transactions = group.transactions();
         TransactionBranches branches =
                 transactions != null && transactions.branches().isOpen(stamp) ? transactions.branches() : null;
-        if (!stamp.transactional() && branches != null) {
-            outcomes.reject(
-                    count,
-                    ErrorCode.FORBIDDEN,
-                    "the producer has an open transaction: mark its batches as transactional");
-            return;
-        }
-        if (stamp.transactional() && branches == null) {
-            outcomes.reject(
-                    count,
-                    ErrorCode.ALREADY_EXISTS,
-                    "the transaction is not open: it has timed out or was aborted, or another producer has its id");
+        if (stamp.transactional() != (branches != null)) {
+            Refused refused = stamp.transactional() ? NO_TRANSACTION : OPEN_TRANSACTION;
+            outcomes.reject(count, refused.code, refused.message);
             return;
         }
         long duplicateOffset = sequences.offsetOf(queueId, stamp, count, digest);
@@ -78,21 +79,38 @@ final class IdempotentBatches {
             outcomes.confirmAt(count, duplicateOffset);
             return;
         }
+        SequenceStep step = publish.step();
+        String conflict = step == null ? null : group.producers().conflict(step, command.origin());
+        if (conflict != null) {
+            outcomes.reject(count, ErrorCode.CONFLICT, conflict);
+            return;
+        }
+        long firstOffset = store(queue, batch, stamp, command.entry(), outcomes);
+        if (firstOffset != 0) {
+            sequences.recordBatch(queueId, stamp, count, digest, firstOffset);
+            if (branches != null) {
+                branches.recordBatch(stamp, queueId, firstOffset, count);
+            }
+            if (step != null) {
+                group.producers().take(step);
+            }
+            outcomes.confirmAt(count, firstOffset);
+        }
+    }
+
+    /** Stores a batch that is no duplicate, and returns its first offset. Returns 0 if it rejects the batch. */
+    private long store(Queue queue, PublishCommands.Part batch, Stamp stamp, ByteBuffer entry, PublishOutcomes outcomes) {
+        int count = batch.count();
         queues.scheduler().touch(queue);
         Refused refused = checkQueue(queue, stamp, batch.newRuns(), entry);
-        refused = refused == null ? checkOrderAndFreeCapacity(queueId, stamp, count) : refused;
+        refused = refused == null ? checkOrderAndFreeCapacity(queue.definition().queueId(), stamp, count) : refused;
         if (refused != null) {
             outcomes.reject(count, refused.code, refused.message);
-            return;
+            return 0;
         }
         Check.same(
                 count, queues.intake().offer(queue, batch.newRuns(), entry), "messages that a stream took of a batch");
-        long firstOffset = nextOffset(queue) - count;
-        sequences.recordBatch(queueId, stamp, count, digest, firstOffset);
-        if (branches != null) {
-            branches.recordBatch(stamp, queueId, firstOffset, count);
-        }
-        outcomes.confirmAt(count, firstOffset);
+        return nextOffset(queue) - count;
     }
 
     private static long nextOffset(Queue stream) {

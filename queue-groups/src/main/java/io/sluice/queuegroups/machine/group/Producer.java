@@ -87,7 +87,12 @@ final class Producer {
         return producer;
     }
 
-    /** Continues after the last sequence number of an evicted producer, whose outcomes are lost. */
+    /** Returns whether it has rejected or forwarded sequence numbers, so that it cannot {@link #continueAfter} any. */
+    boolean hasOpenOutcomes() {
+        return !rejected.isEmpty() || forwarding != null;
+    }
+
+    /** Continues after a sequence number, and records no outcome up to it. */
     void continueAfter(long sequence) {
         lastSequence = sequence;
         outcomeFloor = sequence;

@@ -18,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import io.sluice.queuegroups.api.command.SequenceStep;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -79,6 +81,24 @@ final class Producers implements IdleProducers {
     @Nullable
     Producer named(String name) {
         return byName.get(name);
+    }
+
+    /** Returns why a batch from that origin cannot take the step, or null if it can. */
+    @Nullable
+    String conflict(SequenceStep step, long origin) {
+        Producer producer = byName.get(step.producer());
+        ClientKey owner = producer == null ? null : producer.owner();
+        if (producer == null || owner == null || owner.origin() != origin || producer.hasOpenOutcomes()) {
+            return "producer " + step.producer() + " is not open for this client: open it again";
+        }
+        return producer.lastSequence() == step.expected()
+                ? null
+                : "producer " + step.producer() + " has another sequence number by now: open it again";
+    }
+
+    /** Takes a step without a {@link #conflict}, after its batch was stored. */
+    void take(SequenceStep step) {
+        Objects.requireNonNull(byName.get(step.producer())).continueAfter(step.next());
     }
 
     /**

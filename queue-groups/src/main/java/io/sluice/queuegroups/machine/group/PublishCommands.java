@@ -23,6 +23,7 @@ import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import java.util.ArrayList;
 import java.util.List;
+import io.sluice.queuegroups.api.command.SequenceStep;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -128,6 +129,7 @@ final class PublishCommands {
         ClientKey client = ClientKey.of(command);
         Stamp stamp = publish.stamp();
         LinkStep link = publish.link();
+        SequenceStep step = publish.step();
         int count = parts.stream().mapToInt(Part::count).sum();
         RoutingBudget budget = new RoutingBudget(context, publish.atomic());
         PublishIntake intake = new PublishIntake(context, queues);
@@ -139,7 +141,9 @@ final class PublishCommands {
             storeForLink(command, link, parts, outcomes);
         } else if (stamp != null) {
             long digest = producers.sequences.digestOf(publish, command.entry());
-            batches.append(parts.get(0), stamp, digest, command.entry(), outcomes);
+            batches.append(parts.get(0), publish, digest, command, outcomes);
+        } else if (step != null) {
+            storeWithStep(command, step, parts, outcomes);
         } else if (publish.atomic() && context.shard().has(FormatFeature.SHARD_TRANSACTIONS)) {
             atomic.storeAtomically(client, acks, parts, command, outcomes);
         } else if (!publish.atomic() || atomic.checkVersion1(acks, parts, command.entry(), outcomes)) {
@@ -148,6 +152,18 @@ final class PublishCommands {
             outcomes.postpone(postponed);
         }
         outcomes.finish();
+    }
+
+    /** Stores a batch without a stamp and raises the sequence number of its named producer, or does neither. */
+    private void storeWithStep(CommandReader command, SequenceStep step, List<Part> parts, PublishOutcomes outcomes) {
+        ClientKey client = ClientKey.of(command);
+        String conflict = producers.conflict(step, client.origin());
+        if (conflict != null) {
+            outcomes.reject(parts.get(0).count(), ErrorCode.CONFLICT, conflict);
+        } else if (new AtomicPublishes(context, queues)
+                .storeAtomically(client, PulledAcks.NONE, parts, command, outcomes)) {
+            producers.take(step);
+        }
     }
 
     /** Stores the batch of a link and moves its cursor, or does neither. */

@@ -135,7 +135,7 @@ public final class CompactionRound {
         private int note(ByteBuffer messages) {
             int at = 0;
             for (; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at), position++) {
-                ByteBuffer key = KafkaOrigin.key(messages, at);
+                ByteBuffer key = CompactionKey.of(messages, at);
                 if (key != null && !newest.put(key, position)) {
                     end = position;
                     break;
@@ -168,7 +168,7 @@ public final class CompactionRound {
         }
 
         private boolean goes(ByteBuffer messages, int at) {
-            ByteBuffer key = KafkaOrigin.key(messages, at);
+            ByteBuffer key = CompactionKey.of(messages, at);
             return key != null
                     && (position < plan.tombstoneEnd() && KafkaOrigin.isTombstone(messages, at)
                             || newest.hasNewer(key, position));

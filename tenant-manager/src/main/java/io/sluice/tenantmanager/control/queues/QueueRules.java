@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.queues;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
@@ -112,6 +113,7 @@ public final class QueueRules {
             return Refused.invalid(field + "alias", alias);
         }
         Refused refused = checkOptions(options, before, name, field);
+        refused = refused == null ? checkHeldStream(options, version, name, field) : refused;
         refused = refused == null ? PartitionRules.check(group, queue, before, field) : refused;
         refused = refused == null ? OrderRules.check(group, queue, before, field) : refused;
 
@@ -120,6 +122,18 @@ public final class QueueRules {
         refused = refused == null ? SelectorRules.check(queue, fixed, name, field) : refused;
         refused = refused == null ? checkModes(queue, name, field) : refused;
         return refused == null ? checkDeadLetters(group, queue, field) : refused;
+    }
+
+    private static @Nullable Refused checkHeldStream(QueueOptions options, int version, String name, String field) {
+        QueueOption<?> other = options.has(QueueOption.TTL_MS) ? QueueOption.TTL_MS : QueueOption.COMPACT;
+        return options.get(QueueOption.KEEP_UNACKED)
+                        && options.has(other)
+                        && !FormatFeature.HELD_STREAM_OPTIONS.isIn(version)
+                ? Refused.invalid(
+                        field + QueueOption.KEEP_UNACKED,
+                        "stream " + name + " cannot have both keepUnacked and " + other + " below format version "
+                                + FormatFeature.HELD_STREAM_OPTIONS.since() + ": " + FormatVersion.REMEDY)
+                : null;
     }
 
     private static @Nullable Refused checkOptions(

@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.rest.queues;
 
+import io.sluice.tenantmanager.service.change.SoftDeletions;
+import io.sluice.tenantmanager.service.change.SoftDeletions.Choice;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
@@ -55,13 +57,11 @@ import java.util.stream.Stream;
  * "retire", and a permanent one "for good".
  */
 public final class DeletionHandlers {
-    static final String NO_CAPACITY = "the nodes lack the disk space or the memory for a grace period";
-
     private final ControlService control;
     private final ControlState state;
     private final ChangeResponder changes;
     private final DataShards shards;
-    private final Surveys surveys;
+    private final SoftDeletions deletions;
     private final ExpiryReports expiry;
     private final ExpiryChanges expiryChanges;
     private final DeletedKeyHandlers keys;
@@ -71,7 +71,7 @@ public final class DeletionHandlers {
         this.state = control.state();
         this.changes = changes;
         this.shards = shards;
-        this.surveys = new Surveys(state, shards);
+        this.deletions = new SoftDeletions(control, shards);
         this.expiry = new ExpiryReports(shards, state);
         this.expiryChanges = new ExpiryChanges(state, shards);
         this.keys = new DeletedKeyHandlers(state, changes);
@@ -79,7 +79,7 @@ public final class DeletionHandlers {
 
     /** Adds the handlers. In the methods that they call, an empty queue name stands for the whole group. */
     public void addTo(Map<String, Consumer<Request>> handlers) {
-        SubscriptionDeletion subscriptions = new SubscriptionDeletion(control, changes, surveys);
+        SubscriptionDeletion subscriptions = new SubscriptionDeletion(control, changes, deletions);
         handlers.put("deleteSubscription", subscriptions::delete);
         handlers.put("undeleteSubscription", subscriptions::undelete);
         handlers.put("deleteGroup", request -> delete(request, ""));
@@ -127,59 +127,15 @@ public final class DeletionHandlers {
 
     /**
      * Returns the command for a soft deletion. If that is not possible, it adds a warning and returns the command for a
-     * permanent deletion. It does not refuse, because programs delete queues in order to free capacity.
+     * permanent deletion.
      */
     private Future<ControlCommand> keepIfPossible(Request request, SoftDeleteCommand.RetireItem retire) {
-        TenantRecord tenant = state.tenant(retire.tenant());
-        GroupRecord group = tenant == null ? null : tenant.groups().get(retire.group());
-        Function<String, Future<ControlCommand>> forGood = reason -> {
-            request.warn("it cannot be undeleted, since " + reason);
-            return Future.succeededFuture(retire.forGood());
-        };
-        if (!state.has(FormatFeature.KEPT_QUEUES)) {
-            return forGood.apply(
-                    "that needs format version " + FormatFeature.KEPT_QUEUES.since() + ": " + FormatVersion.REMEDY);
-        }
-        if (tenant == null || group == null) {
-            // The control shard decides whether the group exists, since this node's copy of its state may lag.
-            return Future.succeededFuture(retire);
-        }
-        if (!SoftDeleteRules.canKeep(state, group)) {
-            return forGood.apply("its messages are in memory");
-        }
-        return Future.all(survey(tenant, retire)).transform(asked -> {
-            if (asked.failed()) {
-                return Future.succeededFuture(retire);
+        return deletions.of(retire).map(choice -> {
+            if (choice instanceof Choice.ForGood(String reason)) {
+                request.warn("it cannot be undeleted, since " + reason);
             }
-            List<QueueSurvey> found = asked.result().list();
-            KeptContents contents = contents(found, retire.queue().isEmpty());
-            ControlCommand counted = new SoftDeleteCommand.RetireItem(
-                    retire.tenant(), retire.group(), retire.queue(), retire.keepMs(), contents);
-            return found.stream().anyMatch(QueueSurvey::quarantined)
-                    ? forGood.apply("the group is quarantined")
-                    : control.eraser()
-                            .hasCapacityFor(tenant, contents)
-                            .compose(room -> room ? Future.succeededFuture(counted) : forGood.apply(NO_CAPACITY));
+            return choice instanceof Choice.Soft(ControlCommand soft) ? soft : retire.forGood();
         });
-    }
-
-    private List<Future<QueueSurvey>> survey(TenantRecord tenant, SoftDeleteCommand.RetireItem retire) {
-        return tenant.withSiblings(retire.group()).stream()
-                .flatMap(part -> retire.queue().isEmpty()
-                        ? Stream.of(surveys.all(part))
-                        : Stream.ofNullable(part.queues().get(retire.queue()))
-                                .map(queue -> surveys.one(part, queue.id())))
-                .toList();
-    }
-
-    private static KeptContents contents(List<QueueSurvey> found, boolean withGroups) {
-        long groupBytes = withGroups
-                ? found.stream().mapToLong(QueueSurvey::groupHeapBytes).sum()
-                : 0;
-        return found.stream()
-                .flatMap(survey -> survey.queues().stream())
-                .map(row -> new KeptContents(row.messages(), row.bytes(), row.heapBytes()))
-                .reduce(new KeptContents(/* messages= */ 0, /* bytes= */ 0, groupBytes), KeptContents::plus);
     }
 
     private NavigableMap<Long, DeletedItem> itemsOf(TenantRecord tenant) {

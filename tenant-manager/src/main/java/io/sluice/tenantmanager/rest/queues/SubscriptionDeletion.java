@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.rest.queues;
 
+import io.sluice.tenantmanager.service.change.SoftDeletions;
+import io.sluice.tenantmanager.service.change.SoftDeletions.Choice;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
@@ -28,12 +30,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Handles the requests that delete and undelete a subscription. The deletion is <em>soft</em> where possible: the
- * subscription and its backlog are kept for a grace period, in which they can be undeleted. The shards are first
- * queried for the backlog's size (a <em>survey</em>). If it cannot be kept, the deletion is permanent and has a
- * warning, or is refused if the request names {@code keepMs}.
+ * Handles the requests that delete and undelete a subscription. If {@link SoftDeletions} cannot keep it, the
+ * deletion is permanent and has a warning, or is refused if the request names {@code keepMs}.
  */
-record SubscriptionDeletion(ControlService control, ChangeResponder changes, Surveys surveys) {
+record SubscriptionDeletion(ControlService control, ChangeResponder changes, SoftDeletions deletions) {
 
     void delete(Request request) {
         long keepMs = DeletionHandlers.keepMs(request);
@@ -43,26 +43,19 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                 request.path("queue"),
                 request.path("subscription"),
                 /* delete= */ true);
-        ControlState state = control.state();
-        TenantRecord tenant = state.tenant(drop.tenant());
-        List<QueuePart> parts = tenant == null ? List.of() : tenant.parts(drop.group(), drop.queue());
         if (request.isTrue("purge")) {
             forGood(request, drop);
-        } else if (!state.has(FormatFeature.KEPT_SUBSCRIPTIONS)) {
-            cannotKeep(
-                    request,
-                    drop,
-                    "that needs format version " + FormatFeature.KEPT_SUBSCRIPTIONS.since() + " ("
-                            + FormatVersion.REMEDY + ")");
-        } else if (tenant == null || parts.isEmpty()) {
-            refuse(request, drop);
-        } else if (!SoftDeleteRules.canKeep(state, parts.get(0).group())) {
-            cannotKeep(request, drop, "its messages are in memory");
-        } else {
-            surveys.subscription(parts, drop.subscription(), 0)
-                    .onFailure(failure -> unanswered(request, drop, parts.get(0).group(), failure))
-                    .onSuccess(found -> keep(request, tenant, drop, found, keepMs));
+            return;
         }
+        deletions.of(drop, keepMs).onFailure(request.ctx()::fail).onSuccess(choice -> {
+            switch (choice) {
+                case Choice.Soft(ControlCommand retire) -> keep(request, drop, retire);
+                case Choice.ForGood(String reason) -> cannotKeep(request, drop, reason);
+                case Choice.Unknown() -> refuse(request, drop);
+                case Choice.Unavailable(String message) -> request.refuse(Problem.unavailable(message));
+                case Choice.Unanswered(GroupRecord home, Throwable failure) -> unanswered(request, drop, home, failure);
+            }
+        });
     }
 
     private void unanswered(
@@ -90,66 +83,14 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                         request.refuse(Problem.of(tried.result() instanceof Refused refused ? refused : unknown)));
     }
 
-    private void keep(
-            Request request,
-            TenantRecord tenant,
-            ControlCommand.DropSubscription drop,
-            List<SubscriptionSurvey> found,
-            long keepMs) {
-        List<SubscriptionSurvey> durable = found.stream()
-                .filter(part -> !part.named().isEmpty() && part.obstacle().isEmpty())
-                .toList();
-        String obstacle = obstacle(found, durable);
-        if (!obstacle.isEmpty()) {
-            cannotKeep(request, drop, obstacle);
-            return;
-        } else if (durable.isEmpty()) {
-            refuse(request, drop);
-            return;
-        } else if (found.stream().anyMatch(part -> part.nextId() == 0)) {
-            // The command deletes only subscriptions with ids below nextId, so it would skip that partition.
-            request.refuse(Problem.unavailable("a partition of the queue is being created or moved: try again"));
-            return;
-        }
-        KeptContents contents = durable.stream()
-                .map(part -> new KeptContents(part.messages(), part.bytes(), part.heapBytes()))
-                .reduce(KeptContents.NONE, KeptContents::plus);
-        var retire = new SoftDeleteCommand.RetireSubscription(
-                drop.tenant(),
-                drop.group(),
-                drop.queue(),
-                durable.get(0).named().get(0),
-                keepMs,
-                contents,
-                found.stream().map(SubscriptionSurvey::nextId).toList());
-        control.eraser()
-                .hasCapacityFor(tenant, contents)
-                .onFailure(request.ctx()::fail)
-                .onSuccess(room -> {
-                    if (room) {
-                        changes.runToTheEnd(request, retire, done -> {
-                            DeletedItem kept = itemsOf(tenant).get(done.index());
-                            return kept == null
-                                    ? deleted(drop)
-                                    : deleted(drop).put("kept", DeletionHandlers.view(tenant, kept));
-                        });
-                    } else {
-                        cannotKeep(request, drop, DeletionHandlers.NO_CAPACITY);
-                    }
-                });
-    }
-
-    /** Returns the reason why the subscription cannot be soft-deleted, or an empty string. */
-    private static String obstacle(List<SubscriptionSurvey> found, List<SubscriptionSurvey> durable) {
-        if (durable.stream().anyMatch(part -> part.runs() > SubscriptionSurvey.MAX_RUNS)) {
-            return "it has too many messages that are delayed, or that others of its filter have yet to read";
-        }
-        return found.stream()
-                .filter(part -> durable.isEmpty() || part.nextId() == 0)
-                .map(SubscriptionSurvey::obstacle)
-                .filter(obstacle -> !obstacle.isEmpty())
-                .findFirst()
-                .orElse("");
+    private void keep(Request request, ControlCommand.DropSubscription drop, ControlCommand retire) {
+        TenantRecord tenant = control.state().tenant(drop.tenant());
+        changes.runToTheEnd(request, retire, done -> {
+            DeletedItem kept = tenant == null ? null : itemsOf(tenant).get(done.index());
+            return tenant == null || kept == null
+                    ? deleted(drop)
+                    : deleted(drop).put("kept", DeletionHandlers.view(tenant, kept));
+        });
     }
 
     private void cannotKeep(Request request, ControlCommand.DropSubscription drop, String reason) {

@@ -1,5 +1,9 @@
 package io.sluice.tenantmanager.service.clients;
 
+import io.sluice.tenantmanager.service.change.SoftDeletions;
+import io.sluice.tenantmanager.api.SubscriptionAdmin;
+import io.sluice.tenantmanager.control.tenants.Offboarding;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.NotLeaderException;
 import io.sluice.protocol.ErrorCode;
@@ -64,6 +68,7 @@ public final class ClientQueues implements QueueAdmin {
     private final DataShards shards;
     private final OpenOperations operations;
     private final ClientRedrives redrives;
+    private final SoftDeletions deletions;
     private final TruncationAuditFilter truncations;
 
     public ClientQueues(ControlService control, ChangeRequests changes, DataShards shards, OpenOperations operations) {
@@ -73,6 +78,7 @@ public final class ClientQueues implements QueueAdmin {
         this.shards = shards;
         this.operations = operations;
         this.redrives = new ClientRedrives(state, changes, new Redrives(shards));
+        this.deletions = new SoftDeletions(control, shards);
         this.truncations = new TruncationAuditFilter(control::nowMs);
     }
 
@@ -138,7 +144,7 @@ public final class ClientQueues implements QueueAdmin {
     }
 
     /** Returns the partitions that the address refers to now. */
-    private List<QueuePart> parts(Caller caller, QueueAddress address) {
+    List<QueuePart> parts(Caller caller, QueueAddress address) {
         TenantRecord tenant = state.tenant(caller.key().tenant());
         return tenant == null ? List.of() : tenant.parts(address.group(), address.queue());
     }
@@ -178,14 +184,36 @@ public final class ClientQueues implements QueueAdmin {
     }
 
     private Future<Verdict> perform(Requester requester, Caller caller, ChangeOrder order) {
-        return rateLimited(
-                caller,
-                () -> changes.perform(order, requester, PerformOptions.UNREPORTED)
+        return rateLimited(caller, () -> performNow(requester, order));
+    }
+
+    /** Performs an order whose request has passed the rate limit. */
+    Future<Verdict> performNow(Caller caller, ChangeOrder order) {
+        return performNow(requester(caller), order);
+    }
+
+    private Future<Verdict> performNow(Requester requester, ChangeOrder order) {
+        return changes.perform(order, requester, PerformOptions.UNREPORTED)
                         .map(outcome -> outcome.result() instanceof ControlResult.Done && !outcome.confirmed()
                                 ? refused(
                                         ErrorCode.UNAVAILABLE,
                                         "the change is not effective yet: send the request again")
-                                : verdict(outcome.result())));
+                                : verdict(outcome.result()));
+    }
+
+    @Override
+    public Future<Verdict> softDelete(Caller caller, QueueAddress queue) {
+        var retire = new SoftDeleteCommand.RetireItem(
+                caller.key().tenant(), queue.group(), queue.queue(), Offboarding.DEFAULT_KEEP_MS, /* contents= */ null);
+        return rateLimited(caller, () -> deletions
+                .of(retire)
+                .map(choice -> choice instanceof SoftDeletions.Choice.Soft(ControlCommand soft) ? soft : retire.forGood())
+                .compose(command -> performNow(caller, ChangeOrder.of(command))));
+    }
+
+    @Override
+    public SubscriptionAdmin subscriptions() {
+        return new ClientSubscriptions(this, state, changes, shards, deletions);
     }
 
     @Override
@@ -314,7 +342,7 @@ public final class ClientQueues implements QueueAdmin {
                 : QueueAdmin.super.producers(caller, shard, query);
     }
 
-    private <P> Future<Paged<P>> page(Caller caller, Supplier<Future<P>> question) {
+    <P> Future<Paged<P>> page(Caller caller, Supplier<Future<P>> question) {
         Function<Verdict, Paged<P>> none = refused -> new Paged<>(refused, null);
         return rateLimited(
                 caller,
@@ -333,7 +361,7 @@ public final class ClientQueues implements QueueAdmin {
         return new Requester(caller.key(), caller.from());
     }
 
-    private Future<Verdict> rateLimited(Caller caller, Supplier<Future<Verdict>> change) {
+    Future<Verdict> rateLimited(Caller caller, Supplier<Future<Verdict>> change) {
         return rateLimited(caller, wait -> wait, () -> change.get().recover(ClientQueues::unavailable));
     }
 
@@ -380,7 +408,7 @@ public final class ClientQueues implements QueueAdmin {
         };
     }
 
-    private static Verdict refused(ErrorCode code, String message) {
+    static Verdict refused(ErrorCode code, String message) {
         return new Verdict.Refused(code, "", message, code.retryable() ? RETRY_MS : 0);
     }
 }

@@ -23,6 +23,26 @@ import org.apache.pulsar.client.api.SubscriptionType;
 final class PulsarRows {
     private static final Function<Dice, JsonObject> NONE = dice -> new JsonObject();
 
+    /** Calls about a topic: the method, the rest of the path after a slash, and the body. */
+    private static final List<String> POLICIES = List.of(
+            "POST /deduplicationEnabled true",
+            "POST /deduplicationEnabled true",
+            "DELETE /deduplicationEnabled ",
+            "POST /retention {\"retentionTimeInMinutes\":60,\"retentionSizeInMB\":-1}",
+            "DELETE /retention ",
+            "POST /messageTTL?messageTTL=3600 ",
+            "DELETE /messageTTL ");
+
+    private static final List<String> MANAGEMENT = List.of(
+            "POST /subscription/s/skip_all ",
+            "POST /subscription/s/resetcursor/1 ",
+            "DELETE /subscription/s?force=true ",
+            "DELETE ?force=true ",
+            "DELETE /partitions ");
+
+    private static final List<String> QUERIES =
+            List.of("GET /stats ", "GET /partitioned-stats ", "GET /subscriptions ", "GET /retention ");
+
     private PulsarRows() {}
 
     private interface Call {
@@ -55,7 +75,10 @@ final class PulsarRows {
                         2,
                         Effect.CHANGE,
                         dice -> partitions(2 + dice.below(3)),
-                        PulsarRows::putTopic));
+                        PulsarRows::putTopic),
+                row("pulsarPolicy", 5, Effect.CHANGE, dice -> call(dice.of(POLICIES)), PulsarRows::manage),
+                row("pulsarManage", 4, Effect.CHANGE, dice -> call(dice.of(MANAGEMENT)), PulsarRows::manage),
+                row("pulsarStats", 2, Effect.CLIENTS, dice -> call(dice.of(QUERIES)), PulsarRows::query));
     }
 
     private static Row row(String name, int weight, Effect effect, Function<Dice, JsonObject> arguments, Call call) {
@@ -164,6 +187,28 @@ final class PulsarRows {
         Reply reply = client.admin("PUT", "namespaces/" + PulsarJavaClient.namespace(operation.target()), "");
         if (reply.ok()) {
             judge.permissions().usedAnyKey(operation);
+        }
+        return reply.result();
+    }
+
+    private static JsonObject call(String words) {
+        return JsonObject.of("call", words);
+    }
+
+    private static Reply call(PulsarJavaClient client, Operation operation) {
+        String[] words = operation.text("call").split(" ", 3);
+        String path = "persistent/" + PulsarJavaClient.namespace(operation.target()) + "/" + operation.text("queue");
+        return client.admin(words[0], path + words[1], words[2]);
+    }
+
+    private static Result manage(PulsarJavaClient client, Judge judge, Operation operation) {
+        return used(judge, operation, "manage", call(client, operation).result());
+    }
+
+    private static Result query(PulsarJavaClient client, Judge judge, Operation operation) {
+        Reply reply = call(client, operation);
+        if (reply.ok()) {
+            judge.permissions().usedOneOf(operation, operation.target(), "consume", "publish", "manage");
         }
         return reply.result();
     }

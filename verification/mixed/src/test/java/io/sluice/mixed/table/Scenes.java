@@ -279,6 +279,8 @@ final class Scenes {
                 drawn("take").with("slot", 1),
                 drawn("settle").with("slot", 0),
                 byApp("consume").with("slot", 2),
+                oneOf("pulsarPolicy", "pulsarPolicy", "pulsarManage", "pulsarStats"),
+drawn("pulsarBatch"),
                 oneOf("pulsarAddPartitions", "pulsarSeek", "pulsarUnsubscribe", "patchQueue", "moveGroup", "restart"),
                 drawn("settle").with("slot", 0),
                 drawn("settle").with("slot", 1),

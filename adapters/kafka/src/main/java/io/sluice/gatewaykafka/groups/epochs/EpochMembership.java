@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
+import io.sluice.gateway.spi.session.TopicPattern;
 import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;

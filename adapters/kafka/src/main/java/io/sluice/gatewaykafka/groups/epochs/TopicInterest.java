@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
+import io.sluice.gateway.spi.session.TopicPattern;
 import io.sluice.protocol.MappedNames;
 import java.util.Collections;
 import java.util.HashMap;

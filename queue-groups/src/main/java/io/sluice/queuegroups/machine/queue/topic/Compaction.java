@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import java.util.function.LongSupplier;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.command.DropCommand;
@@ -67,6 +68,9 @@ public final class Compaction {
     private final MessageList list;
     private final QueueTotals totals;
 
+    /** Supplies the position from which on {@code keepUnacked} holds the messages. */
+    private final LongSupplier floor;
+
     /**
      * The marks of the rounds that found tombstones which are not removed yet, the oldest first. Rounds that finish
      * close together share one mark.
@@ -101,7 +105,8 @@ public final class Compaction {
      */
     public record Plan(long controlIndex, long cleanEnd, long end, long count, long tombstoneEnd) {}
 
-    Compaction(MessageList list, QueueTotals totals) {
+    Compaction(MessageList list, QueueTotals totals, LongSupplier floor) {
+        this.floor = floor;
         this.list = list;
         this.totals = totals;
     }
@@ -128,7 +133,8 @@ public final class Compaction {
     /**
      * Returns the round that is due, or null. A round is due if messages are old enough or tombstones have expired, and
      * it is worth its reads or the last round was long ago. None is due for a while after a {@link #deferred} round. A
-     * round ends before the records of unfinished Kafka transactions. Changes nothing.
+     * round ends before the records of unfinished Kafka transactions, and before those that {@code keepUnacked} holds.
+     * Changes nothing.
      */
     public @Nullable Plan plan(long nowMs) {
         long sinceLastRoundMs = nowMs - lastRoundMs;
@@ -142,13 +148,13 @@ public final class Compaction {
         long end = last != null && lastMs <= oldMs || start == list.end()
                 ? list.end()
                 : Math.max(start, list.positionAt(oldMs + 1));
-        end = Math.min(end, list.stable().end());
+        end = Math.min(Math.min(end, list.stable().end()), Math.max(start, floor.getAsLong()));
         long uncompacted = list.countFrom(start);
         long count = uncompacted - list.countFrom(end);
         int ratio = nowMs - lastMs >= MIN_LAG_MS ? QUIET_RATIO : BUSY_RATIO;
         boolean worthwhile = count * ratio >= list.messages() - uncompacted
                 || (list.bytesFrom(start) - list.bytesFrom(end)) * ratio >= list.bytes() - list.bytesFrom(start);
-        long tombstoneEnd = tombstoneEnd(nowMs);
+        long tombstoneEnd = Math.min(tombstoneEnd(nowMs), floor.getAsLong());
         boolean due = (end > start || tombstoneEnd > tombstonesRemovedEnd)
                 && (worthwhile || sinceLastRoundMs >= list.bytes() / IDLE_BYTES_PER_MS);
         return due ? new Plan(totals.definition().controlIndex(), start, end, count, tombstoneEnd) : null;

@@ -204,7 +204,7 @@ public final class StreamExtras {
         if (!messageList.retains() || !messageList.definition().compacts()) {
             compaction = null;
         } else if (compaction == null) {
-            compaction = new Compaction(ready, messageList.totals);
+            compaction = new Compaction(ready, messageList.totals, this::lowestFloor);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.sluice.gatewaykafka.groups.epochs;
+package io.sluice.gateway.spi.session;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -54,7 +54,7 @@ public final class TopicPattern {
     }
 
     /** Null unless a coordinator of format 5 takes the pattern. */
-    static @Nullable NamePattern ofFormat5(String text) {
+    public static @Nullable NamePattern ofFormat5(String text) {
         try {
             // Within the added group, a text such as "a)(b" would pass.
             NamePattern.compile(text);

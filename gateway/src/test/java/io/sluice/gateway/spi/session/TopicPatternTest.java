@@ -1,4 +1,4 @@
-package io.sluice.gatewaykafka.groups.epochs;
+package io.sluice.gateway.spi.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.sluice.gatewaykafka.groups.epochs;
+package io.sluice.gateway.spi.session;
 
 import com.google.re2j.PatternSyntaxException;
 import java.util.Objects;

@@ -1,0 +1,44 @@
+package io.sluice.gatewaypulsar.wire;
+
+/**
+ * Collects the sequence ids of one send, and finds its duplicates. The ids of a batch may have gaps, and those of a
+ * client's batches by key are interleaved. Such a batch is judged as a whole, by the ids of its command.
+ * <em>Confined to:</em> one thread.
+ */
+public final class SequenceIds {
+    private final long sequence;
+    private final long highest;
+    private long first;
+    private int count;
+    private boolean consecutive = true;
+
+    /** @param highestSequence 0 if the command has none */
+    public SequenceIds(long sequence, long highestSequence) {
+        this.sequence = sequence;
+        this.highest = Math.max(sequence, highestSequence);
+    }
+
+    /** @param id of the next message; negative if it has none of its own */
+    public void add(long id) {
+        first = count == 0 ? id : first;
+        consecutive &= id >= 0 && id - count == first;
+        count++;
+    }
+
+    /** Returns the id that is to be stored with the send. Throws {@link Declined}. */
+    public long highestId() {
+        long id = consecutive ? Math.max(highest, first + count - 1) : highest;
+        if (sequence < 0 || id >= Long.MAX_VALUE - 1) {
+            throw Declined.notAllowed("the sequence id is out of range: use 0 to " + (Long.MAX_VALUE - 2));
+        }
+        return id;
+    }
+
+    /** Returns how many messages from the start of the send are duplicates, if that is the highest earlier id. */
+    public int duplicateCount(long lastId) {
+        if (highestId() <= lastId) {
+            return count;
+        }
+        return consecutive && first + count - 1 == highestId() ? (int) Math.max(0, lastId - first + 1) : 0;
+    }
+}
