@@ -18,6 +18,12 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
     /** The label of a queue that a client of Pulsar has created. */
     public static final String PULSAR_MARK = "pulsar.topic";
 
+    /** The label with the versions of a Pulsar topic's schemas. It is the topic's state, so exported definitions omit it. */
+    public static final String PULSAR_SCHEMAS = "pulsar.schemaVersions";
+
+    /** The label with the strategy for the compatibility of schemas, of a topic or of a queue group's schemas. */
+    public static final String PULSAR_SCHEMA_STRATEGY = "pulsar.schemaStrategy";
+
     /** The label of a stream with one partition that clients of Pulsar see as a partitioned topic. */
     public static final String PULSAR_PARTITIONED = "pulsar.partitioned";
 
@@ -130,6 +136,9 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
                     .filter(name -> name.startsWith(KafkaNames.LABEL_PREFIX))
                     .forEach(kept.labels::add);
         }
+        Stream.of(PULSAR_SCHEMAS, PULSAR_SCHEMA_STRATEGY)
+                .filter(labels::containsKey)
+                .forEach(kept.labels::add);
         if (labels.containsKey(PULSAR_MARK) && !fileLabels.contains(PULSAR_MARK)) {
             kept.options.addAll(OF_PULSAR);
             if (!OptionRules.endsEviction(fileOptions)) {

@@ -389,6 +389,11 @@ public enum FormatFeature {
     SEQUENCE_STEPS(7),
     /** A stream with {@code keepUnacked} can have {@code compact} and {@code ttlMs}. */
     HELD_STREAM_OPTIONS(7),
+    /**
+     * A label of a Pulsar topic lists its schemas, and incompatible ones are refused. A schema is stored under its
+     * version alone.
+     */
+    SCHEMA_HISTORIES(7),
     /** The option {@code keepUnacked} also protects the consumer groups of Kafka and RocketMQ. */
     GROUP_FLOORS(7),
     /** A stream with {@code evictAcked} removes acked messages when its tenant nears the storage quota. */

@@ -38,7 +38,7 @@ record AdminResponse(int status, Buffer body) {
             case AUTHENTICATION -> 401;
             case AUTHORIZATION -> 403;
             case TOPIC_NOT_FOUND, CONSUMER_NOT_FOUND -> 404;
-            case CONSUMER_BUSY, PRODUCER_BUSY, PRODUCER_FENCED, METADATA -> CONFLICT;
+            case CONSUMER_BUSY, PRODUCER_BUSY, PRODUCER_FENCED, METADATA, INCOMPATIBLE_SCHEMA -> CONFLICT;
             case NOT_ALLOWED -> 412;
             case TOO_MANY_REQUESTS, PRODUCER_BLOCKED -> 429;
             case SERVICE_NOT_READY -> Refusal.is(cause, ErrorCode.CONFLICT) ? CONFLICT : 503;

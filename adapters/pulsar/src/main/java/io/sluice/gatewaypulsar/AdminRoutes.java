@@ -37,6 +37,10 @@ final class AdminRoutes {
      */
     Future<AdminResponse> serve(String method, String path, @Nullable String query, String body) {
         List<String> words = Stream.of(path.split("/")).map(AdminRoutes::decode).toList();
+        Future<AdminResponse> ofSchemas = new SchemaRoutes(context.loop(), session).serve(method, words, body);
+        if (ofSchemas != null) {
+            return ofSchemas;
+        }
         if (words.size() < 3) {
             return notServed();
         }

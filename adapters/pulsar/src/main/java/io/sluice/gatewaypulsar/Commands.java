@@ -43,7 +43,7 @@ final class Commands {
         this.names = new SubscriptionNames(topics, new QueueChanges(link.loop, link.gateway));
         this.schemas = new Schemas(link, topics);
         this.producers = new Producers(link, topics, schemas);
-        this.consumers = new Consumers(link, topics);
+        this.consumers = new Consumers(link, topics, schemas);
     }
 
     /**
@@ -103,7 +103,7 @@ final class Commands {
                 producers.open(id, ProducerRequest.read(fields)).onSuccess(opened -> settings.checkProducer(fields));
             case CLOSE_PRODUCER -> producers.close(command.ownerId()).map(Reply.success(id));
             case SUBSCRIBE ->
-                watches.subscribe(SubscribeRequest.read(fields), consumers::subscribe)
+                watches.subscribe(SubscribeRequest.read(fields), request -> consumers.subscribe(request, SubscribeRequest.schemaIn(fields)))
                         .onSuccess(opened -> settings.checkConsumer(fields))
 .onSuccess(opened -> keepName(SubscribeRequest.read(fields)))
                         .map(Reply.success(id));

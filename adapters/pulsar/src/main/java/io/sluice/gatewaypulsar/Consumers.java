@@ -8,6 +8,7 @@ import io.sluice.gatewaypulsar.wire.Declined;
 import io.sluice.gatewaypulsar.wire.Fields;
 import io.sluice.gatewaypulsar.wire.MessageId;
 import io.sluice.gatewaypulsar.wire.Reply;
+import io.sluice.gatewaypulsar.wire.Schema;
 import io.sluice.gatewaypulsar.wire.ServerError;
 import io.sluice.gatewaypulsar.wire.SubscribeRequest;
 import io.sluice.protocol.ErrorCode;
@@ -36,6 +37,7 @@ final class Consumers {
     final PulsarLink link;
 
     private final Topics topics;
+    private final Schemas schemas;
     private final Map<Long, Slot> slots = new HashMap<>(2);
 
     /** How many open consumers each subscription of a partition has. */
@@ -72,15 +74,16 @@ final class Consumers {
         }
     }
 
-    Consumers(PulsarLink link, Topics topics) {
+    Consumers(PulsarLink link, Topics topics, Schemas schemas) {
         this.link = link;
         this.topics = topics;
+        this.schemas = schemas;
         this.refusals = new Reopenings<>(link.gateway, Reopenings.REFUSAL_BYTES);
         this.refreshes = new Reopenings<>(link.gateway, Reopenings.SMALL_BYTES);
     }
 
     /** A client that repeats the request has dropped its deliveries, so the earlier consumer is closed first. */
-    Future<Void> subscribe(SubscribeRequest request) {
+    Future<Void> subscribe(SubscribeRequest request, @Nullable Schema schema) {
         long id = request.consumerId();
         Declined refusal = refusals.take(id);
         Future<Void> earlier = remove(id);
@@ -95,6 +98,7 @@ final class Consumers {
         long sinceMs = link.gateway.nowMs();
         return earlier.compose(closed ->
                         request.creates() ? topics.getOrCreate(name) : Future.succeededFuture(topics.get(name)))
+                .compose(topic -> schemas.checkConsumer(name, schema).map(topic))
                 .compose(topic -> open(slot, topic, request))
                 .compose(opened -> !isRefresh && link.gateway.nowMs() - sinceMs > SLOW_SUBSCRIBE_MS
                         ? refreshEpoch(slot, request)

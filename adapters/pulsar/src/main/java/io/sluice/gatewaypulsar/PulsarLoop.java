@@ -1,5 +1,6 @@
 package io.sluice.gatewaypulsar;
 
+import io.sluice.gateway.spi.LinkAttachments;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
@@ -17,6 +18,7 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +34,7 @@ final class PulsarLoop implements LoopProtocol {
     final WatchScans scans;
     final BodyDecompressor bodies = new BodyDecompressor();
     final ScratchBytes<Declined> converted = new ScratchBytes<>(Producer::batchTooLarge);
-    final StoredSchemas schemas = new StoredSchemas();
+    final LoopSchemas schemas;
 
     private final RefusalEventLimiter texts;
 
@@ -42,6 +44,7 @@ final class PulsarLoop implements LoopProtocol {
         this.meters = services.meters(PulsarProtocol.NAME);
         this.control = QueueChangeScheduler.ofVerdicts(services.timers());
         this.scans = new WatchScans(services, node.directory());
+        this.schemas = new LoopSchemas(node, services.timers());
         this.texts = new RefusalEventLimiter(services.timers());
     }
 
@@ -53,6 +56,11 @@ final class PulsarLoop implements LoopProtocol {
     @Override
     public @Nullable RequestReceiver accept(HttpServerRequest request) {
         return AdminCall.accept(this, request);
+    }
+
+    @Override
+    public List<LinkAttachments> linkAttachments() {
+        return List.of(new LinkSchemas(this));
     }
 
     /** Leaves an event for a refusal that clients do not show their application. */

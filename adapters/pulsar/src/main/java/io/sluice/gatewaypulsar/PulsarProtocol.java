@@ -8,6 +8,10 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -24,11 +28,27 @@ public final class PulsarProtocol implements GatewayProtocol {
      * @param nowMs the cluster's time
      */
     public PulsarProtocol(List<Endpoint> ports, Directory directory, QueueAdmin admin, LongSupplier nowMs) {
+        this(ports, directory, admin, nowMs, schemaChecker());
+    }
+
+    PulsarProtocol(
+            List<Endpoint> ports, Directory directory, QueueAdmin admin, LongSupplier nowMs, Executor schemaChecker) {
         Endpoint http = new Endpoint.Http(AdminCall::isFor, AdminCall.MAX_BODY_BYTES);
         this.endpoints = ports.isEmpty()
                 ? List.of()
                 : Stream.concat(ports.stream(), Stream.of(http)).toList();
-        this.node = new PulsarNode(directory, admin, nowMs, new ConcurrentHashMap<>());
+        this.node = new PulsarNode(directory, admin, nowMs, new ConcurrentHashMap<>(), schemaChecker);
+    }
+
+    /** Its one thread ends when it is idle. {@link SchemaChecks} limits its queue. */
+    private static Executor schemaChecker() {
+        return new ThreadPoolExecutor(
+                /* corePoolSize= */ 0,
+                /* maximumPoolSize= */ 1,
+                /* keepAliveTime= */ 1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().name("sluice-schema-checks").daemon().factory());
     }
 
     @Override

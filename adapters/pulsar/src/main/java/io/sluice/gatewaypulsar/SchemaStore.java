@@ -1,10 +1,6 @@
 package io.sluice.gatewaypulsar;
 
-import io.sluice.gateway.spi.LinkTraits;
-import io.sluice.gateway.spi.LinkTraits.Trait;
-import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Refusal;
-import io.sluice.gateway.spi.session.AdapterClient;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.DeferredPublisher;
 import io.sluice.gatewaypulsar.wire.Fields;
@@ -14,160 +10,192 @@ import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.PulsarSchemas;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.tenantmanager.api.Credential;
-import io.sluice.tenantmanager.api.Principal;
+import io.sluice.protocol.frame.Receive;
+import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One read or write of the schemas of a queue group. They are the values of the state queue {@link #QUEUE}, under the
- * keys {@code STREAM.VERSION} and {@code STREAM.latest}. A stream's dots are colons there. This layout is part of the
- * format.
- *
- * <p>It uses a connection of the node, since a client has only the permissions for its topics. The caller checks those.
- * <em>Confined to:</em> one event loop.
+ * The schemas of a queue group. They are the values of the state queue {@link #QUEUE}, under their versions in
+ * hexadecimal. Format 6 has the keys {@code STREAM.VERSION} and {@code STREAM.latest} instead, in which a stream's dots
+ * are colons. These layouts are part of the format. <em>Confined to:</em> one event loop.
  */
-final class SchemaStore implements AdapterClient {
-    static final String QUEUE = "pulsar.schemas";
+record SchemaStore(InternalClient client, String group) {
+    static final String QUEUE = PulsarSchemas.QUEUE;
 
-    private static final long MAX_KEYS = 10_000;
     private static final String LATEST = "latest";
-    private static final int WRITE_WAIT_MS = 25_000;
 
-    /** A subscription cannot tell that a key is missing, so a read gives up after a time. */
-    private static final int VERSION_WAIT_MS = 20_000;
+    /** A subscription reads only its key, but cannot tell that it is missing. After this time, a scan decides. */
+    private static final int SCAN_AFTER_MS = 100;
 
-    private static final int LATEST_WAIT_MS = 2_000;
-
-    private static final LinkTraits TRAITS = LinkTraits.of(
-                    PulsarProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY, Trait.INTERNAL)
-            .withHeap(2_000, 0, 0);
-
-    private final PulsarLoop loop;
-    private final AdapterSession session;
-    private final QueueAddress queue;
-    private final String keyPrefix;
-    private final Promise<Optional<Schema>> outcome = Promise.promise();
-
-    /** @param stream the whole stream of a topic */
-    SchemaStore(PulsarLink link, QueueAddress stream) {
-        this.loop = link.loop;
-        this.queue = queueOf(stream);
-        this.keyPrefix = stream.queue().replace('.', ':') + ".";
-        this.session = new AdapterSession(loop.services, loop.services.peer(link.wire.remoteHost()), TRAITS, this);
-        Principal client = link.principal();
-        List<String> permissions = List.of("publish:" + queue, "consume:" + queue, "manage:" + queue);
-        session.core.open(
-                Login.of(new Credential.Vouched(client.tenantId(), client.tenant(), client.keyName(), permissions), 0));
-        outcome.future().onComplete(ended -> session.atEndOfTurn(this::close));
+    QueueAddress address() {
+        return new QueueAddress(group, QUEUE);
     }
 
-    static QueueAddress queueOf(QueueAddress stream) {
-        return new QueueAddress(stream.group(), QUEUE);
+    /** Returns null while the queue is missing. */
+    @Nullable
+    QueueView view() {
+        return client.loop().node.directory().queue(client.tenantId(), address());
     }
 
-    /** Stores the schema as a version and as the latest one. Creates the queue if it is missing. */
-    Future<Optional<Schema>> write(Schema schema) {
-        if (session.isLoggedIn()) {
-            Map<String, Object> options = Map.of(
-                    QueueOption.FORM.label(), GroupForm.STATE.label(), QueueOption.MAX_MESSAGES.label(), MAX_KEYS);
-            new QueueChanges(loop, session)
-                    .create(queue, new QueueAdmin.Settings(options, Map.of(ClientDeclaration.PULSAR_MARK, "schemas")))
-                    .compose(verdict ->
-                            verdict instanceof Verdict.Refused refused && refused.code() != ErrorCode.ALREADY_EXISTS
-                                    ? Future.failedFuture(Refusal.of(refused))
-                                    : publish(schema))
-                    .onSuccess(stored -> outcome.tryComplete(Optional.of(schema)))
-                    .onFailure(outcome::tryFail);
+    /** Returns the tenant's stores that exist, beginning with this one. */
+    List<SchemaStore> withOthers() {
+        TenantView tenant = client.loop().node.directory().tenant(client.tenantId());
+        List<SchemaStore> stores = new ArrayList<>();
+        for (GroupView each :
+                tenant == null ? List.<GroupView>of() : tenant.groups().values()) {
+            QueueView queue = each.queues().get(QUEUE);
+            if (queue != null && queue.options().get(QueueOption.FORM) == GroupForm.STATE) {
+                stores.add(each.name().equals(group) ? 0 : stores.size(), new SchemaStore(client, each.name()));
+            }
         }
-        return within(WRITE_WAIT_MS, () -> refused(ErrorCode.UNAVAILABLE, "the schema is not stored yet: try again"));
+        return stores;
     }
 
-    private Future<?> publish(Schema schema) {
+    /** Creates the queue if it is missing. */
+    Future<QueueView> create() {
+        QueueView present = view();
+        if (present != null) {
+            return Future.succeededFuture(present);
+        }
+        QueueAdmin.Settings settings = new QueueAdmin.Settings(
+                Map.of(
+                        QueueOption.FORM.label(),
+                        GroupForm.STATE.label(),
+                        QueueOption.MAX_MESSAGES.label(),
+                        PulsarSchemas.MAX_COUNT),
+                Map.of(ClientDeclaration.PULSAR_MARK, "schemas"));
+        return client.run(address(), session -> new QueueChanges(client.loop(), session).create(address(), settings))
+                .map(verdict -> {
+                    QueueView created = view();
+                    if (created == null) {
+                        throw verdict instanceof Verdict.Refused refused
+                                ? Refusal.of(refused)
+                                : Refusal.of(ErrorCode.UNAVAILABLE, "queue " + address() + " was deleted: try again");
+                    }
+                    return created;
+                });
+    }
+
+    /** Stores the schema of a stream's messages, unless this event loop has done so lately. */
+    Future<Void> write(String stream, Schema schema) {
+        String version = HexFormat.of().formatHex(schema.version());
+        List<String> keys = client.loop().schemas.hasHistories()
+                ? List.of(version)
+                : List.of(prefixOf(stream) + version, prefixOf(stream) + LATEST);
+        return create().compose(queue -> client.loop()
+                .schemas
+                .writes
+                .get(
+                        List.of(queue.queueId(), keys.getFirst()),
+                        () -> client.run(address(), session -> publish(session, keys, schema))));
+    }
+
+    private Future<Void> publish(AdapterSession session, List<String> keys, Schema schema) {
         DeferredPublisher publisher = new DeferredPublisher(session, () -> {});
         Message value = Message.of(schema.write("").toBytes());
-        return Future.all(Stream.of(HexFormat.of().formatHex(schema.version()), LATEST)
-                .map(key -> publisher.publish(queue, MessageWriter.toBuffer(value.withKey(keyPrefix + key)), true))
-                .toList());
+        return Future.all(keys.stream()
+                        .map(key -> publisher.publish(address(), MessageWriter.toBuffer(value.withKey(key)), true))
+                        .toList())
+                .mapEmpty();
     }
 
-    /** @param version empty for the latest */
-    Future<Optional<Schema>> read(byte[] version) {
-        String key = keyPrefix + (version.length == 0 ? LATEST : HexFormat.of().formatHex(version));
-        if (session.isLoggedIn()) {
+    /** Finds a version here, or in the tenant's other queue groups, from which its message may have come. */
+    Future<Optional<Schema>> find(long version) {
+        String hex = HexFormat.of().toHexDigits(version);
+        Future<Optional<Schema>> found = Future.succeededFuture(Schema.ofType(version));
+        for (SchemaStore store : withOthers()) {
+            found = found.compose(earlier -> earlier.isPresent()
+                    ? Future.succeededFuture(earlier)
+                    : store.read("#." + hex, key -> key.equals(hex) || key.endsWith("." + hex))
+                            .map(value -> value.filter(schema -> schema.id() == version)));
+        }
+        return found;
+    }
+
+    /** Finds the schema that format 6 has stored last for a stream of this name. */
+    Future<Optional<Schema>> latestOfFormat6(String stream) {
+        String key = prefixOf(stream) + LATEST;
+        return view() == null ? Future.succeededFuture(Optional.empty()) : read(key, key::equals);
+    }
+
+    /** Lists the versions that format 6 has stored for a stream of this name. */
+    Future<List<Long>> versionsOfFormat6(String stream) {
+        List<Long> versions = new ArrayList<>();
+        Predicate<ByteBuffer> collect = message -> {
+            if (MessageFormat.key(message, message.position()).startsWith(prefixOf(stream))) {
+                valueOf(message).ifPresent(schema -> versions.add(schema.id()));
+            }
+            return false;
+        };
+        return view() == null
+                ? Future.succeededFuture(versions)
+                : client.run(address(), session -> scan(session, 0, collect)).map(versions);
+    }
+
+    private static String prefixOf(String stream) {
+        return stream.replace('.', ':') + ".";
+    }
+
+    private Future<Optional<Schema>> read(String filter, Predicate<String> isKey) {
+        return client.run(address(), session -> {
+            Promise<Optional<Schema>> found = Promise.promise();
             session.subscribe(
-                            queue.toString(),
-                            SubscriptionSpec.NONE.withFilter(key),
+                            address().toString(),
+                            SubscriptionSpec.NONE.withFilter(filter),
                             /* prefetchCount= */ 1,
                             /* prefetchBytes= */ 0)
-                    .onFailure(outcome::tryFail)
-                    .onSuccess(consumer -> {
-                        consumer.listen(run -> found(run.messages()), outcome::tryFail);
-                        if (version.length == 0) {
-                            session.after(LATEST_WAIT_MS, () -> outcome.tryComplete(Optional.empty()));
+                    .onSuccess(
+                            consumer -> consumer.listen(run -> found.tryComplete(valueOf(run.messages())), why -> {}))
+                    .eventually(() -> client.loop().after(SCAN_AFTER_MS))
+                    .transform(waited -> found.future().isComplete()
+                            ? found.future()
+                            : scan(session, 0, message -> isKey.test(MessageFormat.key(message, message.position()))))
+                    .onComplete(found::tryComplete, found::tryFail);
+            return found.future();
+        });
+    }
+
+    /** Completes with the value of the first message that passes the test. */
+    private Future<Optional<Schema>> scan(AdapterSession session, long after, Predicate<ByteBuffer> isWanted) {
+        return session.requests
+                .ask(core -> core.browse(address().toString(), after, Receive.MAX_MESSAGES, ""))
+                .compose(page -> {
+                    for (var item : page.items()) {
+                        if (isWanted.test(item.message())) {
+                            return Future.succeededFuture(valueOf(item.message()));
                         }
-                    });
-        }
-        return within(
-                VERSION_WAIT_MS,
-                () -> refused(
-                        ErrorCode.UNAVAILABLE,
-                        "queue " + queue + " has not delivered the message key " + key
-                                + ": if it was removed, start a producer with that schema, 10 minutes after a purge"));
+                    }
+                    return page.next() == 0
+                            ? Future.succeededFuture(Optional.empty())
+                            : scan(session, page.next(), isWanted);
+                });
     }
 
-    private void found(ByteBuffer messages) {
+    private static Optional<Schema> valueOf(ByteBuffer message) {
         try {
-            outcome.tryComplete(
-                    Optional.ofNullable(Schema.read(Fields.of(MessageReader.body(messages, messages.position())))));
+            return Optional.ofNullable(Schema.read(Fields.of(MessageReader.body(message, message.position()))));
         } catch (Malformed foreign) {
-            outcome.tryComplete(Optional.empty());
-        }
-    }
-
-    /** In short steps, since a timer keeps the session and its schema in memory. */
-    private Future<Optional<Schema>> within(int waitMs, Runnable tooLate) {
-        if (waitMs <= 0) {
-            tooLate.run();
-        } else if (!outcome.future().isComplete()) {
-            session.after(1_000, () -> within(waitMs - 1_000, tooLate));
-        }
-        return outcome.future();
-    }
-
-    @Override
-    public void refused(ErrorCode code, String reason) {
-        outcome.tryFail(Refusal.of(code, reason));
-    }
-
-    @Override
-    public void sentAway(ErrorCode code, String reason) {
-        refused(ErrorCode.UNAVAILABLE, reason);
-    }
-
-    @Override
-    public void close() {
-        if (!session.hasEnded()) {
-            if (session.isLoggedIn()) {
-                loop.control.forget(session);
-            }
-            session.end();
-            session.core.leaving();
-            session.atEndOfTurn(session.core::closed);
-            refused(ErrorCode.UNAVAILABLE, "the node has ended its use of the schemas: try again");
+            return Optional.empty();
         }
     }
 }

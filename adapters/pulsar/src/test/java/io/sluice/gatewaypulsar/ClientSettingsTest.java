@@ -11,7 +11,6 @@ import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.BaseCommand.Type;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
 import org.apache.pulsar.common.api.proto.CommandSubscribe.SubType;
-import org.apache.pulsar.common.api.proto.Schema;
 import org.junit.jupiter.api.Test;
 
 /** Which settings of Pulsar's clients are reported as having no effect. */
@@ -87,23 +86,6 @@ class ClientSettingsTest {
                         "disableReplication on pulsar/t",
                         "producerName as a guard against duplicates on pulsar/t",
                         "replicationClusters on pulsar/t");
-    }
-
-    @Test
-    void reportsASchemaThatDiffersFromTheLatestOne() {
-        openProducer(/* schemaBytes= */ 3);
-        openProducer(/* schemaBytes= */ 3);
-        assertThat(rig.node.ignoredSettings()).isEmpty();
-
-        openProducer(/* schemaBytes= */ 4);
-        assertThat(rig.node.ignoredSettings()).containsExactly("compatibility check of a changed schema on pulsar/t");
-    }
-
-    private void openProducer(int schemaBytes) {
-        client.tell(WireClient.producer(
-                each -> each.setSchema().setName("n").setType(Schema.Type.Json).setSchemaData(new byte[schemaBytes])));
-        rig.node.passEverywhere(100);
-        client.next(Type.PRODUCER_SUCCESS);
     }
 
     @Test

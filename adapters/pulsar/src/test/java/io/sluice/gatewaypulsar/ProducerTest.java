@@ -380,8 +380,8 @@ class ProducerTest {
 
     @Test
     void storesASchemaOnceForProducersThatReconnect() {
-        IntFunction<BaseCommand> withSchema = size -> WireClient.producer(
-                each -> each.setSchema().setName("n").setType(Schema.Type.Json).setSchemaData(new byte[size]));
+        IntFunction<BaseCommand> withSchema = size -> WireClient.producer(each ->
+                each.setSchema().setName("n").setType(Schema.Type.External).setSchemaData(new byte[size]));
         client.tell(withSchema.apply(3));
         rig.node.passEverywhere(200);
         byte[] version = client.next(Type.PRODUCER_SUCCESS).getProducerSuccess().getSchemaVersion();
@@ -415,8 +415,8 @@ class ProducerTest {
     void namesTheSchemaIfItExceedsTheSizeOfAMessage() {
         rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 1_000);
         rig.node.tenants.rules(AdapterRig.ACME);
-        client.tell(WireClient.producer(
-                each -> each.setSchema().setName("n").setType(Schema.Type.Json).setSchemaData(new byte[2_000])));
+        client.tell(WireClient.producer(each ->
+                each.setSchema().setName("n").setType(Schema.Type.External).setSchemaData(new byte[2_000])));
         rig.node.passEverywhere(1_000);
 
         CommandError error = client.next(Type.ERROR).getError();
@@ -428,7 +428,7 @@ class ProducerTest {
     void storesASchemaAgainAfterItsQueueWasDeleted() {
         for (int round = 0; round < 3; round++) {
             client.tell(WireClient.producer(each ->
-                    each.setSchema().setName("n").setType(Schema.Type.Json).setSchemaData(new byte[3])));
+                    each.setSchema().setName("n").setType(Schema.Type.External).setSchemaData(new byte[3])));
             rig.node.passEverywhere(1_000);
             assertThat(client.types()).containsExactly(Type.PRODUCER_SUCCESS);
 

@@ -18,7 +18,7 @@ final class PulsarRig {
 
     final AdapterRig node;
 
-    private final LoopProtocol loop;
+    final LoopProtocol loop;
 
     PulsarRig() {
         this(new AdapterRig());
@@ -27,7 +27,8 @@ final class PulsarRig {
     PulsarRig(AdapterRig node) {
         this.node = node;
         node.admin.makeQueue(STREAM, Map.of("form", "stream", "maxDeliveries", 1_000_000L));
-        loop = new PulsarProtocol(List.of(new Endpoint.Tcp(0)), node.tenants, node.admin, () -> AdapterRig.NOW_MS)
+        loop = new PulsarProtocol(
+                        List.of(new Endpoint.Tcp(0)), node.tenants, node.admin, () -> AdapterRig.NOW_MS, Runnable::run)
                 .open(node.loop);
     }
 

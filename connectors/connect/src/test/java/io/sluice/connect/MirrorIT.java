@@ -9,6 +9,7 @@ import io.sluice.client.Delivery;
 import io.sluice.client.SluiceClient;
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.OriginSection;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testsupport.Sleep;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -105,6 +107,34 @@ final class MirrorIT extends MirrorLossCases {
                                                         .withHeader("sluice-source-time", "" + each.timestampMs())
                                                         .headers()),
                                         Collectors.toList()))));
+    }
+
+    /** Returns a message of Pulsar whose schema has the version 0x40, 0 … 0, {@code number}. */
+    private static Message withSchema(int number) {
+        byte[] metadata = {0x0A, 1, 'p', 0x10, 5, (byte) 0x82, 1, 8, 0x40, 0, 0, 0, 0, 0, 0, (byte) number};
+        return Message.of("m" + number).withOrigin(new OriginSection(OriginSection.PULSAR, metadata));
+    }
+
+    @Test
+    void copiesPulsarsSchemasBeforeTheirMessages() throws Exception {
+        first.stream("orders", ", \"labels\": {\"pulsar.schemaVersions\": \"4000000000000001\"}");
+        first.publish("orders", List.of(withSchema(9)));
+        try (ConnectorSet unused = second.mirror(first, ORDERS)) {
+            second.awaitBodies("orders", "m9");
+            first.admin("PUT", "/groups/shop/queues/pulsar.schemas", "{\"form\": \"state\"}");
+            first.publish(
+                    "pulsar.schemas",
+                    Stream.of("orders.4000000000000001", "orders.latest", "4000000000000002")
+                            .map(key -> Message.of("schema").withKey(key))
+                            .toList());
+            first.publish("orders", List.of(withSchema(1), withSchema(2)));
+
+            second.awaitBodies("orders", "m9", "m1", "m2");
+        }
+        assertThat(second.admin("GET", "/groups/shop/queues/pulsar.schemas/messages", "")
+                        .findValuesAsText("key"))
+                .containsExactlyInAnyOrder("orders.4000000000000001", "4000000000000002");
+        assertThat(second.queue("orders").path("labels")).isEmpty();
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
+import io.sluice.gateway.spi.LinkAttachments;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.metrics.Events;
@@ -56,6 +57,7 @@ public final class GatewayVerticle extends VerticleBase {
     private @Nullable LoopContext loop;
     private @Nullable HttpServer http;
     private @Nullable LoopLinks links;
+    private List<LinkAttachments> linkAttachments = List.of();
 
     /**
      * @param index the index of the event loop on this node
@@ -82,6 +84,7 @@ public final class GatewayVerticle extends VerticleBase {
                 new LoopContext(node, index, new VertxTimers(vertx), task -> own.runOnContext(nothing -> task.run()));
         loop = created;
         Protocols open = new Protocols(protocols, created, node.settings().tls().onMainPorts());
+        linkAttachments = open.linkAttachments();
         List<Future<?>> listening = new ArrayList<>();
         listening.add(listenToHttp(created, open));
         for (List<Protocols.Tcp> sharing : open.tcp()) {
@@ -225,7 +228,7 @@ public final class GatewayVerticle extends VerticleBase {
     /** Runs the links between tenants that belong to this loop; any thread. */
     public void runLinks(LinkStatusRegistry statuses, Events events, int loopCount) {
         run(own -> links = new LoopLinks(
-                new LinkHost(own, node.directory(), node.router(), events, System::currentTimeMillis),
+                new LinkHost(own, node.directory(), node.router(), events, System::currentTimeMillis, linkAttachments),
                 statuses,
                 tenantId -> Math.floorMod(HashCommon.mix(tenantId), loopCount) == index));
     }

@@ -3,6 +3,7 @@ package io.sluice.gateway.server;
 import io.sluice.gateway.binary.BinaryProtocol;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.GatewayProtocol;
+import io.sluice.gateway.spi.LinkAttachments;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
 import io.vertx.core.http.HttpServerRequest;
@@ -24,6 +25,7 @@ final class Protocols {
     private final Map<String, List<Tcp>> tcp = new LinkedHashMap<>();
     private final List<WebSocket> webSockets = new ArrayList<>();
     private final List<Http> http = new ArrayList<>();
+    private final List<LinkAttachments> linkAttachments = new ArrayList<>();
 
     /**
      * A protocol at a TCP port.
@@ -42,7 +44,12 @@ final class Protocols {
         for (GatewayProtocol protocol : protocols) {
             LoopProtocol here = protocol.open(services);
             protocol.endpoints().forEach(endpoint -> add(protocol.name(), endpoint, here));
+            linkAttachments.addAll(here.linkAttachments());
         }
+    }
+
+    List<LinkAttachments> linkAttachments() {
+        return linkAttachments;
     }
 
     private void add(String name, Endpoint endpoint, LoopProtocol protocol) {

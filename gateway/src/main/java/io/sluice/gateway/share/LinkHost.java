@@ -1,5 +1,6 @@
 package io.sluice.gateway.share;
 
+import io.sluice.gateway.spi.LinkAttachments;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.metrics.Event;
 import io.sluice.metrics.Events;
@@ -7,6 +8,9 @@ import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +22,22 @@ import org.slf4j.LoggerFactory;
  *
  * @param wallMs supplies the wall-clock time, for the timestamps in a link's status
  */
-public record LinkHost(LoopServices loop, Directory directory, ShardRouter router, Events events, LongSupplier wallMs) {
+public record LinkHost(
+        LoopServices loop,
+        Directory directory,
+        ShardRouter router,
+        Events events,
+        LongSupplier wallMs,
+        List<LinkAttachments> attachments) {
     private static final Logger LOG = LoggerFactory.getLogger(LinkHost.class);
 
     long nowMs() {
         return Math.floorDiv(loop.timers().nowNs(), 1_000_000);
+    }
+
+    /** Completes when the attachments of all protocols are copied. */
+    Future<?> attach(Function<LinkAttachments, Future<Void>> copy) {
+        return Future.all(attachments.stream().map(copy).toList());
     }
 
     /** Reports that the link has skipped this many offsets of its source, which it could not copy. */

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.LinkCursor;
 import io.sluice.queuegroups.api.command.LinkStep;
 import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.spi.LinkStatus;
+import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class LinkPartition implements AdapterAppender.Appended {
     private static final String SOURCE_UNAVAILABLE = "the source does not respond: the link continues when it does";
 
     private enum Phase {
-        /** The partition backs off, loads its cursor, or waits for the outcome of a step. */
+        /** The partition backs off, loads its cursor, or waits for attachments or the outcome of a step. */
         BUSY,
         /** The partition can take part in the next poll. */
         READABLE,
@@ -165,9 +166,24 @@ final class LinkPartition implements AdapterAppender.Appended {
         }
         if (read != null && read.count() > 0) {
             buffer(read);
-            phase = Phase.SENDABLE;
+            attach(read);
         } else {
             passedWithoutMessages(position > before);
+        }
+    }
+
+    private void attach(LinkPage.Portion read) {
+        Future<?> attached = session.attach(read.next(read.count()));
+        phase = attached.succeeded() ? Phase.SENDABLE : Phase.BUSY;
+        if (phase == Phase.BUSY) {
+            session.onLoop(
+                    attached,
+                    done -> {
+                        phase = Phase.SENDABLE;
+                        session.proceedSoon();
+                    },
+                    cause -> pause("the schema of a message cannot be copied: "
+                            + (cause instanceof Refusal refusal ? refusal.reason : "see the node's log")));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.gateway.spi;
 
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,5 +20,10 @@ public interface LoopProtocol {
      */
     default @Nullable RequestReceiver accept(HttpServerRequest request) {
         throw new IllegalStateException("the protocol declared no endpoint for HTTP requests");
+    }
+
+    /** Returns what links between tenants must copy for this protocol. It is called once, also without endpoints. */
+    default List<LinkAttachments> linkAttachments() {
+        return List.of();
     }
 }

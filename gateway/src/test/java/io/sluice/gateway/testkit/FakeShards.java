@@ -333,7 +333,7 @@ public final class FakeShards implements ShardRouter {
 
     @Override
     public Future<PeekedMessages> peek(int shard, Peek peek) {
-        return Future.succeededFuture(new PeekedMessages(List.of(), 0));
+        return reads == null ? Future.succeededFuture(new PeekedMessages(List.of(), 0)) : reads.peek(peek);
     }
 
     private final class LoopPort implements ShardPort {

@@ -3,11 +3,14 @@ package io.sluice.gateway.testkit;
 import io.sluice.log.api.LogReader;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.StreamPage;
 import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.command.TickCommand;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.shard.dispatch.BodyReaders;
+import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.read.ReadHost;
 import io.sluice.queuegroups.shard.read.StreamReads;
@@ -16,6 +19,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +40,7 @@ public final class InlineReads implements ReadHost {
     private final InlineMachine machine;
     private final ManualLoop time;
     private final StreamReads reads;
+    private final PeekReader peeks;
 
     InlineReads(InlineMachine machine, ManualLoop time) {
         this.machine = machine;
@@ -51,7 +57,13 @@ public final class InlineReads implements ReadHost {
             }
         };
         BodyReaders readers = new BodyReaders(0, new HeavyTenants(new Contention(time::nowNs)));
-        this.reads = new StreamReads(this, new StoredMessageReader(new LoggedMessages(log, tenantId -> null), readers));
+        StoredMessageReader messages = new StoredMessageReader(new LoggedMessages(log, tenantId -> null), readers);
+        this.reads = new StreamReads(this, messages);
+        this.peeks = new PeekReader(messages);
+    }
+
+    Future<PeekedMessages> peek(Peek peek) {
+        return peeks.read(peek, Objects.requireNonNullElse(machine().queues().peek(peek), List.of()));
     }
 
     /** All shards share the machine, so each gets readers of its own. */

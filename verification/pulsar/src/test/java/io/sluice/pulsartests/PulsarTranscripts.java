@@ -68,6 +68,7 @@ final class PulsarTranscripts {
         scripts.put("schemas-json", script -> MessageScripts.schemas(script, true));
         scripts.put("schemas-avro", script -> MessageScripts.schemas(script, false));
         scripts.put("schemas-plain", MessageScripts::plainSchemas);
+        SchemaScripts.addTo(scripts);
         scripts.put("readers-batched", script -> PositionScripts.readers(script, true));
         scripts.put("readers-single", script -> PositionScripts.readers(script, false));
         scripts.put("readers-seeking", PositionScripts::readerSeeks);

@@ -32,9 +32,15 @@ final class SameAsPulsarIT {
             new Difference("the redelivery count after that", "4", "3", "a request for all covers unseen messages"),
             new Difference("the first schema's version is 0", "true", "false", "a version is a hash"),
             new Difference(
-                    "a producer with an incompatible schema", "IncompatibleSchemaException", "accepted", "no check"),
+                    "a consumer with a schema, of a topic that has only bytes",
+                    "IncompatibleSchemaException",
+                    "accepted",
+                    "other protocols and links give a topic no schema"),
             new Difference(
-                    "a consumer with an incompatible schema", "IncompatibleSchemaException", "accepted", "no check"),
+                    "a producer with another plain type of key",
+                    "accepted",
+                    "IncompatibleSchemaException",
+                    "Pulsar takes it for the known schema"),
             new Difference(
                     "a reader with the name of a durable subscription",
                     "NotAllowedException",

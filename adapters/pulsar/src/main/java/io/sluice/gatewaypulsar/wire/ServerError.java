@@ -18,6 +18,7 @@ public enum ServerError {
     CONSUMER_NOT_FOUND(13),
     TOO_MANY_REQUESTS(14),
     PRODUCER_BUSY(16),
+    INCOMPATIBLE_SCHEMA(18),
     NOT_ALLOWED(22),
     /** It ends a producer for good, and fails its pending sends. */
     PRODUCER_FENCED(25);

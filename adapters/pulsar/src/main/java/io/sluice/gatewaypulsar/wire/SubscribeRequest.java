@@ -26,6 +26,7 @@ public record SubscribeRequest(
     private static final int CONSUMER_NAME = 6;
     private static final int PRIORITY_LEVEL = 7;
     private static final int START_ID = 9;
+    private static final int SCHEMA = 12;
     private static final int KEY_SHARING = 17;
 
     /** Pulsar's types of subscriptions, in the order of their numbers. */
@@ -73,6 +74,11 @@ public record SubscribeRequest(
                 fields.flag(15, true),
                 fields.number(19, -1),
                 rank(fields, Type.values()[(int) type]));
+    }
+
+    /** Returns null for plain bytes. The schema is no part of the request, since a consumer keeps that in memory. */
+    public static @Nullable Schema schemaIn(Fields fields) {
+        return Schema.read(fields.message(SCHEMA));
     }
 
     /** A client gives its consumers of all partitions one name, so the name identifies it in each partition. */

@@ -142,8 +142,11 @@ public final class Mirror implements Connector {
         }
         status.inputLost();
         try (SluiceClient source = connectToSource(listener);
+                SchemaCopier schemas = new SchemaCopier(this, source, client);
                 StreamSet streams =
-                        new StreamSet(new MirrorRun(this, source, lost, client, status, new ReadBudget()))) {
+                        new StreamSet(new MirrorRun(this, source, lost, client, status, new ReadBudget(), schemas))) {
+            // For the messages of earlier runs. Most sources have no schemas, so a refusal means nothing yet.
+            var unused = schemas.subscribe();
             long scanAtNs = System.nanoTime();
             while (wanted.getAsBoolean() && !lost.isDone()) {
                 if (System.nanoTime() - scanAtNs >= 0) {

@@ -17,7 +17,8 @@ record MirrorRun(
         CompletableFuture<Void> lost,
         SluiceClient target,
         ConnectorStatus status,
-        ReadBudget budget) {
+        ReadBudget budget,
+        SchemaCopier schemas) {
     MirrorSettings settings() {
         return mirror.settings();
     }

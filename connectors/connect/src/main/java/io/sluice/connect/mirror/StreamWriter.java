@@ -10,11 +10,14 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.PulsarSchemas;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -112,12 +115,19 @@ final class StreamWriter implements AutoCloseable {
         }
     }
 
-    private Transaction transaction(List<Part> parts, boolean withHeaders) {
+    /** Returns when the target has the schemas of the messages. */
+    private Transaction transaction(List<Part> parts, boolean withHeaders) throws InterruptedException {
         Transaction transaction = run.target().transaction();
+        Set<Long> schemas = new HashSet<>();
         for (Part part : parts) {
             String address = target.api().address(target.name(), part.partition());
-            part.messages().forEach(each -> transaction.publish(address, copy(each, withHeaders)));
+            for (Delivery each : part.messages()) {
+                Message copy = copy(each, withHeaders);
+                PulsarSchemas.versionIn(copy.origin()).ifPresent(schemas::add);
+                transaction.publish(address, copy);
+            }
         }
+        run.schemas().await(schemas);
         return transaction;
     }
 

@@ -3,6 +3,7 @@ package io.sluice.connect.mirror;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.client.SluiceException;
 import io.sluice.connect.settings.ConnectorProblem;
+import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.ErrorCode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,10 @@ record TargetStream(SiteApi api, String name) {
 
     void create(StreamInfo source) {
         ObjectNode options = source.definition().deepCopy();
+        if (options.path("labels") instanceof ObjectNode labels) {
+            // The list would not follow the source, and would then refuse its later schemas.
+            labels.remove(ClientDeclaration.PULSAR_SCHEMAS);
+        }
         put(
                 options.retain(COPIED),
                 false,

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.tenants;
 
+import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.GroupForm;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.identity.Key;
@@ -69,9 +70,9 @@ final class TenantDeclarations {
     private static JsonObject queue(GroupRecord group, QueueRecord queue) {
         JsonObject json = new JsonObject().put("name", queue.name());
         ExactDefinitions.options(group, queue).forEach(json::put);
-        return queue.labels().isEmpty()
-                ? json
-                : json.put("labels", new JsonObject(new LinkedHashMap<>(queue.labels())));
+        JsonObject labels = new JsonObject(new LinkedHashMap<>(queue.labels()));
+        labels.remove(ClientDeclaration.PULSAR_SCHEMAS);
+        return labels.isEmpty() ? json : json.put("labels", labels);
     }
 
     private static JsonObject key(Key key) {
