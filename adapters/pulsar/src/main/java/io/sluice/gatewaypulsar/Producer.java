@@ -232,7 +232,8 @@ final class Producer {
     private Future<Long> storeOnce(Deduplication known, Stored batch, SequenceIds ids) {
         int duplicateCount = ids.duplicateCount(known.lastId());
         if (duplicateCount == 0) {
-            return known.store(batch.count, batch.messages, batch.delayed, ids.highestId());
+            return known.store(batch.count, batch.messages, batch.delayed, ids.highestId())
+.map(offset -> batch.delayed ? MessageId.offsetOfAlias(batch.alias) : offset);
         }
         link.report("messages for " + whole + " were dropped as duplicates. If they are none, give each message of a"
                 + " producer a higher sequence id than the one before");

@@ -59,6 +59,9 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
     /** How often the client was told whether it is active. */
     private long roleCount;
 
+    /** The offset of the last cumulative ack that no redelivery has followed; 0 if there is none. */
+    private long coveredOffset;
+
     private long withdrawalCount;
     private boolean ended;
     private @Nullable Future<Refusal> closed;
@@ -113,10 +116,20 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
         if (run.firstOffset() == 0) {
             dismiss(Declined.notAllowed("subscription " + request.subscription() + " of " + topic.name()
                     + " has messages without an offset, from another queue type: consume them with another client"));
+        } else if (isDroppedReplay(run)) {
+            dismiss(null);
         } else if (!ended) {
             prefetch.changed();
             held.add(source, run, pump);
         }
+    }
+
+    /**
+     * Returns whether somebody else has moved the subscription back. Until it subscribes again, the Java client drops
+     * the messages that its last cumulative ack covers.
+     */
+    private boolean isDroppedReplay(Run run) {
+        return run.firstOffset() <= coveredOffset && run.failureCount() == 0 && link.library == ClientLibrary.JAVA;
     }
 
     void permit(long count) {
@@ -203,6 +216,9 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
         } else if (!ack.isCumulative()) {
             byOffset = acks.ackEach(ack.ids());
         } else if (request.isSingle()) {
+            ack.ids().stream()
+                    .filter(id -> id.ledger() == topic.ledger() && unacked.has(id.offset()))
+                    .forEach(id -> coveredOffset = id.offset());
             byOffset = acks.ackThrough(ack.ids());
         } else {
             throw Declined.notAllowed("a cumulative ack needs an Exclusive or Failover subscription: ack each message");
@@ -252,6 +268,7 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
      */
     void rewind(long newEpoch) {
         epoch = Math.max(epoch, newEpoch);
+        coveredOffset = 0;
         prefetch.withdraw();
         long[] tags = unacked.takeAll();
         int first = 0;

@@ -247,30 +247,27 @@ final class Topics {
                 : Map.of();
     }
 
+    /** Returns the retention limits of a new topic, in a map that the caller may change. */
+    Map<String, Object> newRetention(int partitions) {
+        Map<String, Object> options = new HashMap<>();
+        options.put(QueueOption.MAX_MESSAGES.label(), 0L);
+        options.put(QueueOption.MAX_AGE_MS.label(), NEW_RETENTION_MS);
+        options.put(QueueOption.MAX_BYTES.label(), Math.max(minRetentionBytes, NEW_RETENTION_BYTES / Math.max(1, partitions)));
+        return options;
+    }
+
     private Future<Verdict> create(TopicName name, int partitions, Map<String, String> purpose) {
         if (name.address().queue().equals(SchemaStore.QUEUE)) {
             throw Declined.notAllowed("the name " + SchemaStore.QUEUE + " is reserved: choose another topic");
         }
-        Map<String, Object> options = Map.of(
-                QueueOption.FORM.label(),
-                GroupForm.STREAM.label(),
-                QueueOption.ALIAS.label(),
-                MappedNames.alias(name.local()),
-                QueueOption.PARTITIONS.label(),
-                (long) Math.max(1, partitions),
-                QueueOption.KEEP_UNACKED.label(),
-                true,
-                QueueOption.MAX_MESSAGES.label(),
-                0L,
-                QueueOption.MAX_AGE_MS.label(),
-                NEW_RETENTION_MS,
-                QueueOption.MAX_BYTES.label(),
-                Math.max(minRetentionBytes, NEW_RETENTION_BYTES / Math.max(1, partitions)),
-                // Pulsar's clients count the failures, and have their own dead-letter topics.
-                QueueOption.MAX_DELIVERIES.label(),
-                RabbitArguments.NO_DELIVERY_LIMIT);
+        Map<String, Object> options = newRetention(partitions);
+        options.put(QueueOption.FORM.label(), GroupForm.STREAM.label());
+        options.put(QueueOption.ALIAS.label(), MappedNames.alias(name.local()));
+        options.put(QueueOption.PARTITIONS.label(), (long) Math.max(1, partitions));
+        options.put(QueueOption.KEEP_UNACKED.label(), true);
+        // Pulsar's clients count the failures, and have their own dead-letter topics.
+        options.put(QueueOption.MAX_DELIVERIES.label(), RabbitArguments.NO_DELIVERY_LIMIT);
         if (FormatFeature.ACKED_EVICTION.isIn(loop.node.directory().version())) {
-            options = new HashMap<>(options);
             options.put(QueueOption.EVICT_ACKED.label(), true);
         }
         Map<String, @Nullable String> labels = new HashMap<>(purpose);

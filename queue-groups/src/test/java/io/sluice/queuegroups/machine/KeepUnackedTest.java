@@ -113,6 +113,45 @@ class KeepUnackedTest {
         return details().figures().get("firstOffset");
     }
 
+    @Test
+    void aTtlMovesDurableSubscriptionsOnAndLeavesTheMessagesToTheRetention() {
+        define(BY_AGE.with(Map.of("ttlMs", 10_000)));
+        absent("absent");
+        Taker busy = join("busy", 2);
+        publish(3);
+        clients.pass(6_000);
+        publish(2);
+        h.restart();
+        clients.pass(3_000);
+        assertThat(missed()).containsExactly(0L, 0L);
+
+        clients.pass(2_000);
+        assertThat(missed()).containsExactly(3L, 3L);
+        assertThat(firstOffset()).isEqualTo(1);
+        assertThat(busy.ids()).contains(4L, 5L).doesNotContain(3L);
+        assertThat(drain(join("absent", 10))).containsExactly(4L, 5L);
+        seek("absent", StartPosition.EARLIEST);
+        clients.pass(AGE_MS);
+        assertThat(firstOffset()).isEqualTo(6);
+    }
+
+    @Test
+    void aNewTtlAppliesToTheBacklogUnlessExpiryIsHeld() {
+        define(TWO);
+        absent("absent");
+        publish(5);
+        clients.pass(AGE_MS);
+        clients.apply(new HoldExpiryCommand(QUEUE, true).forGroup(TENANT, GROUP));
+        define(TWO.with(Map.of("ttlMs", 1_000)));
+        clients.pass(AGE_MS);
+        assertThat(missed()).containsExactly(0L);
+
+        clients.apply(new HoldExpiryCommand(QUEUE, false).forGroup(TENANT, GROUP));
+        clients.pass(AGE_MS);
+        assertThat(missed()).containsExactly(5L);
+        assertThat(firstOffset()).isEqualTo(4);
+    }
+
     private List<Long> missed() {
         return h.machine.queues().subscriptions(GROUP, QUEUE, "", 10).stream()
                 .map(SubscriptionStats::missed)

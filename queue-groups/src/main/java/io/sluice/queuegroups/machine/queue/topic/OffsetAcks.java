@@ -88,6 +88,18 @@ public final class OffsetAcks {
         return new Result(problems, settledCount);
     }
 
+    /** Acks all messages before an offset, and returns their number. A dormant subscription stays dormant. */
+    long ackBefore(TopicSubscription subscription, long end) {
+        long settledCount = 0;
+        if (!subscription.isDormant()) {
+            PositionRanges positions = new PositionRanges();
+            positions.add(1, end);
+            countScan(subscription);
+            settledCount = subscription.subscription().ackPositions(positions);
+        }
+        return settledCount + ackAhead(subscription, 1, end);
+    }
+
     private long ackEarly(TopicSubscription subscription, long alias) {
         if (!aliases.needsEarly(alias, subscription.id(), context.nowMs())) {
             return 0;
@@ -124,11 +136,13 @@ public final class OffsetAcks {
         return problems;
     }
 
-    private void ackAhead(TopicSubscription subscription, long start, long end) {
+    /** Returns how many unread messages it has acked. */
+    private long ackAhead(TopicSubscription subscription, long start, long end) {
         lists.beforeChange(subscription.list);
-        ListCursor cursor = subscription.listCursor();
-        subscription.countLeft(cursor.ackAhead(start, end));
+        long count = subscription.listCursor().ackAhead(start, end);
+        subscription.countLeft(count);
         track(subscription);
+        return count;
     }
 
     /** Registers the acks ahead of the subscription's cursor, or unregisters them if none is left. */

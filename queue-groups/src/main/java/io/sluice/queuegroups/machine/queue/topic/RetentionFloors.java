@@ -50,8 +50,9 @@ public record RetentionFloors(TopicSubscriptions subscriptions, TopicMessageList
             lists.beforeChange(list);
         }
         long before = list.extras.lowestFloor();
+        long ofSubscriptions = list.extras.lowestSubscriptionFloor();
         list.extras.setFloor(subscription.id(), position);
-        if (list.extras.lowestFloor() != before) {
+        if (list.extras.lowestFloor() != before || list.extras.lowestSubscriptionFloor() != ofSubscriptions) {
             due.set(list.id, list.nextDueMs());
         }
     }

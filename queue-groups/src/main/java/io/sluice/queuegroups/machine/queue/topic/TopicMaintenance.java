@@ -121,6 +121,7 @@ public final class TopicMaintenance {
     }
 
     private void tick(TopicMessageList list, WorkBudget budget) {
+        SubscriptionTtl.tick(list, subscriptions, budget);
         list.tick(budget);
         subscriptions.wakeIdleSubscriptions(list);
         scheduleOrRemove(list);

@@ -399,7 +399,9 @@ public final class TopicMessageList {
         Run first = firstUnheld();
         long expiryMs = first == null ? Run.NEVER : Math.min(expiryMs(first), ListCapacity.sessionOverflowMs(this));
         long dueMs = Math.min(expiryMs, Math.min(delayed.nextDueMs(), extras.nextDueMs()));
-        return hasReleasableMessages() || ListCapacity.hasOverflow(this) ? context.nowMs() : dueMs;
+        return hasReleasableMessages() || ListCapacity.hasOverflow(this)
+                ? context.nowMs()
+                : Math.min(dueMs, SubscriptionTtl.nextDueMs(this));
     }
 
     /** Returns when the oldest ready message was published, or {@link Run#NEVER} if there is none. */

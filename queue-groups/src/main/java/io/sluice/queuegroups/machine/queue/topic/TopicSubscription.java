@@ -388,6 +388,10 @@ public final class TopicSubscription implements RedriveTarget {
         leftCount += tracksLeftCount() ? count : 0;
     }
 
+    void countExpired(long count) {
+        expiredCount += count;
+    }
+
     private long totalExpiredCount() {
         return expiredCount + (active == null ? 0 : active.totals.counters().dropped(DropReason.EXPIRED));
     }
