@@ -145,7 +145,9 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
                 kept.options.add(QueueOption.EVICT_ACKED.label());
             }
             kept.labels.addAll(List.of(PULSAR_MARK, PULSAR_PARTITIONED));
-            labels.keySet().stream().filter(name -> name.startsWith(PULSAR_PREFIX)).forEach(kept.labels::add);
+            labels.keySet().stream()
+                    .filter(name -> name.startsWith(PULSAR_PREFIX))
+                    .forEach(kept.labels::add);
         }
         if (labels.containsKey(ROCKETMQ_MARK) && !fileLabels.contains(ROCKETMQ_MARK)) {
             kept.options.addAll(OF_ROCKETMQ);

@@ -58,7 +58,8 @@ record AdminContext(PulsarLoop loop, AdapterSession session, Topics topics, Queu
                         .subscriptions()
                         .survey(session.caller(), address)
                         .andThen(asked -> {
-                            List<Partition> page = asked.succeeded() ? asked.result().page() : null;
+                            List<Partition> page =
+                                    asked.succeeded() ? asked.result().page() : null;
                             found.addAll(page == null ? List.of() : page);
                         })
                         .map(Paged::verdict))

@@ -1,6 +1,5 @@
 package io.sluice.gatewaypulsar;
 
-import org.jspecify.annotations.Nullable;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewaypulsar.wire.Declined;
 import io.sluice.protocol.ErrorCode;
@@ -10,6 +9,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /** A response of Pulsar's admin API. Immutable. */
 record AdminResponse(int status, Buffer body) {

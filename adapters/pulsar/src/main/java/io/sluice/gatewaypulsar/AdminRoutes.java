@@ -1,6 +1,5 @@
 package io.sluice.gatewaypulsar;
 
-import org.jspecify.annotations.Nullable;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gatewaypulsar.wire.Declined;
@@ -11,8 +10,8 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the route of a call of Pulsar's admin API, and serves those that list, create and delete topics. Methods throw
@@ -45,12 +44,14 @@ final class AdminRoutes {
             return notServed();
         }
         String namespace = TopicName.namespace(words.get(1) + "/" + words.get(2));
-        boolean listsPartitioned = method.equals("GET") && words.subList(3, words.size()).equals(List.of("partitioned"));
+        boolean listsPartitioned =
+                method.equals("GET") && words.subList(3, words.size()).equals(List.of("partitioned"));
         if (words.size() > 3 && words.getFirst().equals("persistent") && !listsPartitioned) {
             TopicName topic = TopicName.parse("persistent://" + String.join("/", words.subList(1, 4)));
             return serve(new AdminRequest(method, topic, words.subList(4, words.size()), query, body));
         }
-        return switch (method + " " + words.getFirst() + (words.size() == 3 ? "" : listsPartitioned ? "/partitioned" : "/*")) {
+        return switch (method + " " + words.getFirst()
+                + (words.size() == 3 ? "" : listsPartitioned ? "/partitioned" : "/*")) {
             case "PUT namespaces" -> createNamespace(TopicName.groupOf(namespace), body);
             case "GET persistent" -> context.read(() -> topics.listPartitions(namespace));
             case "GET persistent/partitioned" -> context.read(() -> partitioned(namespace));
@@ -130,7 +131,10 @@ final class AdminRoutes {
         if (partitioned != partitions(name) > 0) {
             return Future.succeededFuture(AdminResponse.error(
                     AdminResponse.CONFLICT,
-                    name + (partitioned ? " has no partitions: delete it as a topic" : " has partitions: delete it as a partitioned topic")));
+                    name
+                            + (partitioned
+                                    ? " has no partitions: delete it as a topic"
+                                    : " has partitions: delete it as a partitioned topic")));
         }
         Future<?> unused = call.isForced()
                 ? Future.succeededFuture()

@@ -27,7 +27,9 @@ final class AdminSettings {
     /** @param query not decoded; null for none */
     static List<IgnoredSetting> inQuery(@Nullable String query) {
         return Stream.of(Objects.requireNonNullElse(query, "").split("&"))
-                .map(parameter -> parameter.equals("replicated=false") ? parameter : parameter.split("=", 2)[0])
+                .map(parameter -> parameter.equals("replicated=false")
+                        ? parameter
+                        : parameter.split("=", 2)[0])
                 .filter(name -> !name.isEmpty())
                 .map(PARAMETERS::ignored)
                 .filter(Objects::nonNull)

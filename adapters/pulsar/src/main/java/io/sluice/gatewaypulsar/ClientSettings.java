@@ -1,9 +1,9 @@
 package io.sluice.gatewaypulsar;
 
-import java.util.regex.Pattern;
 import io.sluice.gatewaypulsar.wire.Fields;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.QueueView;
+import java.util.regex.Pattern;
 
 /**
  * Reports the settings without effect of the producers and consumers that one connection opens. <em>Confined to:</em>
@@ -28,7 +28,10 @@ record ClientSettings(PulsarLink link, Topics topics) {
         String name = fields.text(PRODUCER_NAME);
         // Clients name the producers of their retry and dead-letter topics themselves.
         boolean isGenerated = name.startsWith(GENERATED_NAME) || name.endsWith("-DLQ") || name.endsWith("-RETRY");
-        if (!name.isEmpty() && fields.flag(USER_PROVIDED_NAME, true) && !isGenerated && topics.deduplicationOf(topic.address()).isEmpty()) {
+        if (!name.isEmpty()
+                && fields.flag(USER_PROVIDED_NAME, true)
+                && !isGenerated
+                && topics.deduplicationOf(topic.address()).isEmpty()) {
             FieldSettings.PRODUCER.report(link, "producerName as a guard against duplicates", topic);
         }
     }

@@ -103,9 +103,11 @@ final class Commands {
                 producers.open(id, ProducerRequest.read(fields)).onSuccess(opened -> settings.checkProducer(fields));
             case CLOSE_PRODUCER -> producers.close(command.ownerId()).map(Reply.success(id));
             case SUBSCRIBE ->
-                watches.subscribe(SubscribeRequest.read(fields), request -> consumers.subscribe(request, SubscribeRequest.schemaIn(fields)))
+                watches.subscribe(
+                                SubscribeRequest.read(fields),
+                                request -> consumers.subscribe(request, SubscribeRequest.schemaIn(fields)))
                         .onSuccess(opened -> settings.checkConsumer(fields))
-.onSuccess(opened -> keepName(SubscribeRequest.read(fields)))
+                        .onSuccess(opened -> keepName(SubscribeRequest.read(fields)))
                         .map(Reply.success(id));
             case CLOSE_CONSUMER -> consumers.close(command.ownerId()).map(Reply.success(id));
             case UNSUBSCRIBE -> consumers.unsubscribe(command.ownerId()).map(Reply.success(id));

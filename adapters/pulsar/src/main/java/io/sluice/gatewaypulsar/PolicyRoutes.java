@@ -114,12 +114,18 @@ record PolicyRoutes(AdminContext context) {
     /** Any limit would remove the last values of quiet keys. */
     private static Map<String, Object> compacted(@Nullable Retention retention) {
         return Map.of(
-                COMPACT.label(), true,
-                KEEP_UNACKED.label(), true,
-                COMPACTION_LAG_MS.label(), retention == null ? 0L : retention.compactionLagMs(),
-                MAX_MESSAGES.label(), 0L,
-                MAX_BYTES.label(), 0L,
-                MAX_AGE_MS.label(), 0L);
+                COMPACT.label(),
+                true,
+                KEEP_UNACKED.label(),
+                true,
+                COMPACTION_LAG_MS.label(),
+                retention == null ? 0L : retention.compactionLagMs(),
+                MAX_MESSAGES.label(),
+                0L,
+                MAX_BYTES.label(),
+                0L,
+                MAX_AGE_MS.label(),
+                0L);
     }
 
     private Future<AdminResponse> setRetention(AdminRequest call, @Nullable Retention retention) {
@@ -185,7 +191,9 @@ record PolicyRoutes(AdminContext context) {
                     QueueView stream = context.topics().queue(call.topic().address());
                     if (compacts) {
                         reportSize(call, response);
-                    } else if (response.succeeded() && stream != null && stream.options().get(COMPACT)) {
+                    } else if (response.succeeded()
+                            && stream != null
+                            && stream.options().get(COMPACT)) {
                         context.report("no compactionThreshold after a compaction", call.topic());
                     }
                 });

@@ -1,10 +1,8 @@
 package io.sluice.gatewaypulsar;
 
-import io.sluice.gateway.spi.session.AppendLanes.Target;
-import io.sluice.gatewaypulsar.wire.SequenceIds;
-import io.sluice.protocol.QueueAddress;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.session.AppendLanes.Target;
 import io.sluice.gateway.spi.session.Decompressor.Codec;
 import io.sluice.gateway.spi.session.MessageAliases;
 import io.sluice.gateway.spi.session.ScratchBytes;
@@ -14,11 +12,13 @@ import io.sluice.gatewaypulsar.wire.Malformed;
 import io.sluice.gatewaypulsar.wire.MessageId;
 import io.sluice.gatewaypulsar.wire.Reply;
 import io.sluice.gatewaypulsar.wire.SentBatch;
+import io.sluice.gatewaypulsar.wire.SequenceIds;
 import io.sluice.gatewaypulsar.wire.ServerError;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.TextHeap;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -89,7 +89,8 @@ final class Producer {
 
     /** The topic's name is kept as the client has written it, and as the stream's address. */
     long heapBytes() {
-        return HEAP_BYTES + (deduplication == null ? 0 : DEDUPLICATION_BYTES)
+        return HEAP_BYTES
+                + (deduplication == null ? 0 : DEDUPLICATION_BYTES)
                 + 2
                         * TextHeap.sum(
                                 List.of(topic.name().namespace(), topic.name().local()));
@@ -119,9 +120,7 @@ final class Producer {
             throw Refusal.of(ErrorCode.UNAVAILABLE, "the checksum of a batch is wrong");
         } else if (!owner.topics.stillExists(topic)) {
             throw Refusal.of(ErrorCode.NOT_FOUND, "the topic was deleted");
-        } else if (!owner.topics
-                .deduplicationOf(whole)
-                .equals(deduplication == null ? "" : deduplication.setting)) {
+        } else if (!owner.topics.deduplicationOf(whole).equals(deduplication == null ? "" : deduplication.setting)) {
             throw Refusal.of(ErrorCode.UNAVAILABLE, "the topic's deduplication has changed");
         }
         batch.requireSupported();
@@ -233,7 +232,7 @@ final class Producer {
         int duplicateCount = ids.duplicateCount(known.lastId());
         if (duplicateCount == 0) {
             return known.store(batch.count, batch.messages, batch.delayed, ids.highestId())
-.map(offset -> batch.delayed ? MessageId.offsetOfAlias(batch.alias) : offset);
+                    .map(offset -> batch.delayed ? MessageId.offsetOfAlias(batch.alias) : offset);
         }
         link.report("messages for " + whole + " were dropped as duplicates. If they are none, give each message of a"
                 + " producer a higher sequence id than the one before");

@@ -1,6 +1,5 @@
 package io.sluice.gatewaypulsar;
 
-import io.sluice.tenantmanager.api.QueueView;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AppendLanes;
@@ -13,6 +12,7 @@ import io.sluice.gatewaypulsar.wire.ServerError;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -81,7 +81,8 @@ final class Producers {
         }
         Deduplication ids = new Deduplication(this, topic, partition.lastingId(), setting, name);
         if (open.values().stream().anyMatch(other -> other.sharesName(ids))) {
-            throw new Declined(ServerError.PRODUCER_BUSY, "the client has an open producer of that name: close it first");
+            throw new Declined(
+                    ServerError.PRODUCER_BUSY, "the client has an open producer of that name: close it first");
         }
         return ids.open()
                 .map(opened -> {

@@ -1,18 +1,18 @@
 package io.sluice.gatewaypulsar;
 
-import java.util.function.Function;
-import io.sluice.protocol.ErrorCode;
-import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.gateway.spi.session.QueueChangeScheduler;
 import io.sluice.gateway.spi.session.AdapterSession;
+import io.sluice.gateway.spi.session.QueueChangeScheduler;
 import io.sluice.gateway.spi.session.QueueCreation;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**

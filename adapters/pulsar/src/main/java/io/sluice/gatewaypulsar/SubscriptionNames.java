@@ -5,9 +5,7 @@ import io.sluice.protocol.MappedNames;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
-import java.util.Collections;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the clients' own names of durable subscriptions whose names are mapped, so that the admin API can list them.

@@ -33,7 +33,10 @@ record SubscriptionRoutes(AdminContext context) {
             case "POST subscription/*/skip_all" -> seek(call, StartPosition.LATEST);
             case "POST subscription/*/resetcursor" -> seek(call, positionIn(call, /* required= */ true));
             case "POST subscription/*/resetcursor/*" ->
-                seek(call, StartPosition.time(AdminRequest.number("the time", call.words().get(3), 0)));
+                seek(
+                        call,
+                        StartPosition.time(
+                                AdminRequest.number("the time", call.words().get(3), 0)));
             default -> null;
         };
     }
@@ -68,9 +71,10 @@ record SubscriptionRoutes(AdminContext context) {
         QueueView stream = context.stream(topic);
         if (partitioned != (topic.partition() < 0 && Topics.partitionsOf(stream) > 0)) {
             throw context.topics()
-                    .missing(partitioned
-                            ? topic + " has no partitions: ask for its stats"
-                            : topic + " has partitions: ask for its partitioned-stats, or for one partition");
+                    .missing(
+                            partitioned
+                                    ? topic + " has no partitions: ask for its stats"
+                                    : topic + " has partitions: ask for its partitioned-stats, or for one partition");
         }
         return context.survey(topic).map(partitions -> {
             JsonObject stats = TopicStats.of(stream, partitions);

@@ -20,11 +20,13 @@ final class TopicStats {
     private TopicStats() {}
 
     static JsonObject of(QueueView stream, List<Partition> partitions) {
-        long backlogBytes = sum(partitions, partition -> partition.subscriptions().stream()
-                .filter(Subscription::durable)
-                .mapToLong(Subscription::backlogBytes)
-                .max()
-                .orElse(0));
+        long backlogBytes = sum(
+                partitions,
+                partition -> partition.subscriptions().stream()
+                        .filter(Subscription::durable)
+                        .mapToLong(Subscription::backlogBytes)
+                        .max()
+                        .orElse(0));
         return JsonObject.of(
                 "msgInCounter", sum(partitions, Partition::published),
                 "storageSize", sum(partitions, Partition::bytes),

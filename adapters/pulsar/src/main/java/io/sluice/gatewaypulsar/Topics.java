@@ -114,7 +114,9 @@ final class Topics {
     /** Returns the same for a topic, which may have been deleted. */
     String deduplicationOf(QueueAddress whole) {
         QueueView stream = queue(whole);
-        return stream == null || !FormatFeature.SEQUENCE_STEPS.isIn(loop.node.directory().version())
+        return stream == null
+                        || !FormatFeature.SEQUENCE_STEPS.isIn(
+                                loop.node.directory().version())
                 ? ""
                 : deduplicationOf(stream);
     }
@@ -252,7 +254,9 @@ final class Topics {
         Map<String, Object> options = new HashMap<>();
         options.put(QueueOption.MAX_MESSAGES.label(), 0L);
         options.put(QueueOption.MAX_AGE_MS.label(), NEW_RETENTION_MS);
-        options.put(QueueOption.MAX_BYTES.label(), Math.max(minRetentionBytes, NEW_RETENTION_BYTES / Math.max(1, partitions)));
+        options.put(
+                QueueOption.MAX_BYTES.label(),
+                Math.max(minRetentionBytes, NEW_RETENTION_BYTES / Math.max(1, partitions)));
         return options;
     }
 

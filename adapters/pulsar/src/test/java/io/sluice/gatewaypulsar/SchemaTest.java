@@ -3,8 +3,6 @@ package io.sluice.gatewaypulsar;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.tenantmanager.api.LinkView;
-import io.vertx.core.Future;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.testkit.AdapterRig;
@@ -13,7 +11,9 @@ import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.api.QueueAdmin;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -213,8 +213,10 @@ final class SchemaTest {
         rig.node.tenants.version = 6;
         outcome(WireClient.producer(each -> fill(each.setTopic("secret").setSchema(), "string")));
         registerInFormat6("int");
-        LinkView.Course course = new LinkView.Course(STREAM, List.of(), 1, "#", QueueAddress.of("inbox/sales"), 1, false);
-        LinkView link = new LinkView(1, 0, AdapterRig.ACME, "acme:pulsar/t", AdapterRig.ACME, "acme", 0, LinkView.State.ACTIVE, "", course);
+        LinkView.Course course =
+                new LinkView.Course(STREAM, List.of(), 1, "#", QueueAddress.of("inbox/sales"), 1, false);
+        LinkView link = new LinkView(
+                1, 0, AdapterRig.ACME, "acme:pulsar/t", AdapterRig.ACME, "acme", 0, LinkView.State.ACTIVE, "", course);
 
         Future<Void> copied = rig.loop.linkAttachments().getFirst().copyEarlier(link);
         rig.node.passEverywhere(1_000);

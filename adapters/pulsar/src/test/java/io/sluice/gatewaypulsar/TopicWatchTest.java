@@ -44,7 +44,8 @@ class TopicWatchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {IN + "eu-.*", "public/default/eu-[a-z]+", "\\Q" + IN + "eu-\\E.*", "^" + IN + "(?!us)..-.*$"})
+    @ValueSource(
+            strings = {IN + "eu-.*", "public/default/eu-[a-z]+", "\\Q" + IN + "eu-\\E.*", "^" + IN + "(?!us)..-.*$"})
     void tellsOfTheMatchingTopicsAndPartitionsAsTheyComeAndGo(String pattern) {
         make("eu-a", 1);
         make("us-a", 1);
@@ -71,11 +72,14 @@ class TopicWatchTest {
 
     private List<Long> subscribeToNew(long id, boolean creates) {
         client.ask(
-                WireClient.subscribe(SubType.Shared, id, subscribe -> subscribe
-                        .setTopic(IN + "new")
-                        .setSubscription("s" + id)
-                        .setForceTopicCreation(creates)
-                        .setInitialPosition(InitialPosition.Latest)),
+                WireClient.subscribe(
+                        SubType.Shared,
+                        id,
+                        subscribe -> subscribe
+                                .setTopic(IN + "new")
+                                .setSubscription("s" + id)
+                                .setForceTopicCreation(creates)
+                                .setInitialPosition(InitialPosition.Latest)),
                 Type.SUCCESS);
         client.tell(WireClient.command(
                 Type.FLOW, all -> all.setFlow().setConsumerId(id).setMessagePermits(10)));

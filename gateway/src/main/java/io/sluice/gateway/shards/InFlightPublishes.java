@@ -200,7 +200,7 @@ public final class InFlightPublishes {
                 publish.stamp(),
                 /* keyedDigest= */ 0,
                 publish.link(),
- publish.step());
+                publish.step());
         ShardCommand command = shards.command(opened.route, opened.sender, payload);
         command = partitionZeroOnly ? command.forPartitionZero() : command;
         command = early ? command.confirmedEarly() : command;

@@ -36,7 +36,7 @@ public record Batch(
         List<TagSettlement> settlements,
         @Nullable Stamp stamp,
         @Nullable LinkStep link,
- @Nullable SequenceStep step) {
+        @Nullable SequenceStep step) {
     /** Creates a batch without a link between tenants, and without a step. */
     public Batch(
             int flags,
@@ -46,7 +46,16 @@ public record Batch(
             ByteBuffer messages,
             List<TagSettlement> settlements,
             @Nullable Stamp stamp) {
-        this(flags, firstSequence, sections, receipts, messages, settlements, stamp, /* link= */ null, /* step= */ null);
+        this(
+                flags,
+                firstSequence,
+                sections,
+                receipts,
+                messages,
+                settlements,
+                stamp,
+                /* link= */ null,
+                /* step= */ null);
     }
 
     /** Creates a batch that only publishes messages. */

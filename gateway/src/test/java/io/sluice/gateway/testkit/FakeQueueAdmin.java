@@ -1,6 +1,5 @@
 package io.sluice.gateway.testkit;
 
-import io.sluice.tenantmanager.api.SubscriptionAdmin;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Partitions;
@@ -13,6 +12,7 @@ import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.SubscriptionAdmin;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

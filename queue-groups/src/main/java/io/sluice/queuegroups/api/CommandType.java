@@ -195,12 +195,12 @@ public enum CommandType {
 
     private static int publishFlags(int layout) {
         return (FormatFeature.TAKEOVER_BARRIER.isIn(layout) ? ShardCommand.FENCED : 0)
- | (FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0)
- | (FormatFeature.KAFKA_TRANSACTIONS.isIn(layout) ? ShardCommand.UNCOMMITTED : 0)
- | (FormatFeature.KEYED_DIGESTS.isIn(layout) ? ShardCommand.KEYED_DIGEST : 0)
- | (FormatFeature.EARLY_CONFIRMS.isIn(layout) ? ShardCommand.EARLY_CONFIRM : 0)
- | (FormatFeature.SHARING.isIn(layout) ? ShardCommand.LINKED : 0)
- | (FormatFeature.SEQUENCE_STEPS.isIn(layout) ? ShardCommand.SEQUENCED : 0);
+                | (FormatFeature.KAFKA.isIn(layout) ? ShardCommand.STAMPED : 0)
+                | (FormatFeature.KAFKA_TRANSACTIONS.isIn(layout) ? ShardCommand.UNCOMMITTED : 0)
+                | (FormatFeature.KEYED_DIGESTS.isIn(layout) ? ShardCommand.KEYED_DIGEST : 0)
+                | (FormatFeature.EARLY_CONFIRMS.isIn(layout) ? ShardCommand.EARLY_CONFIRM : 0)
+                | (FormatFeature.SHARING.isIn(layout) ? ShardCommand.LINKED : 0)
+                | (FormatFeature.SEQUENCE_STEPS.isIn(layout) ? ShardCommand.SEQUENCED : 0);
     }
 
     private int heapFlags(int layout) {

@@ -146,7 +146,8 @@ public final class CommandCheck {
             case KEEP_DELETED -> SoftDeleteCommand.read(in);
             case PURGE_QUEUE -> PurgeQueueCommand.read(in);
             case REDRIVE -> RedriveCommand.read(in);
-            case SEEK, ACK_OFFSETS, TRUNCATE, SET_FLOORS, DROP, EVICT_ACKED, TRANSACT, MARK, MARKED -> readForStream(type, in);
+            case SEEK, ACK_OFFSETS, TRUNCATE, SET_FLOORS, DROP, EVICT_ACKED, TRANSACT, MARK, MARKED ->
+                readForStream(type, in);
             case CHANGE_SUBSCRIPTION, KEEP_SUBSCRIPTION, COPY_SUBSCRIPTION, SET_MODE -> readForSubscription(type, in);
             case PICK_MESSAGES -> PickMessagesCommand.read(in);
             case RESTORE_MESSAGES, RESTORE_PRODUCER, RESTORE_COUNTERS -> readRestore(type, in);

@@ -1,16 +1,15 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.protocol.FormatVersion;
-import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.queuegroups.api.command.RaiseVersionCommand;
-import java.util.stream.LongStream;
 import static io.sluice.queuegroups.machine.CompactedStream.QUEUE;
 import static io.sluice.queuegroups.machine.CompactedStream.TOMBSTONE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.Seeds;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.machine.CompactedStream.Update;
 import io.sluice.queuegroups.machine.queue.topic.Compaction;

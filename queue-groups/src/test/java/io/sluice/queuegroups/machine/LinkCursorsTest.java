@@ -51,7 +51,7 @@ class LinkCursorsTest {
                 List.of(new PublishCommand.Section(QUEUE, count, messages.remaining(), 0));
         long first = sequences[runner];
         sequences[runner] += count;
-        return new PublishCommand(runner, first, true, section, List.of(), messages, null, null, 0, step)
+        return new PublishCommand(runner, first, true, section, List.of(), messages, null, null, 0, step, null)
                 .from(TENANT, GROUP, Harness.ORIGIN, runner);
     }
 

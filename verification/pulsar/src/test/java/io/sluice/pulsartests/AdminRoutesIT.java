@@ -1,6 +1,5 @@
 package io.sluice.pulsartests;
 
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,14 +76,16 @@ final class AdminRoutesIT {
     }
 
     private JsonObject sluice(String method, String path) throws IOException {
-        return new JsonObject(cluster.node(0).admin(method, "/v1/tenants/" + tenant + "/groups/pulsar/queues/" + path, ""));
+        return new JsonObject(
+                cluster.node(0).admin(method, "/v1/tenants/" + tenant + "/groups/pulsar/queues/" + path, ""));
     }
 
     @Test
     void policiesAreOptionsOfTheStreamInAnyOrder() throws Exception {
         String topic = TOPICS + "/rates";
         create(topic, "");
-        assertRefused(admin.call("POST", topic + "/retention", "{\"retentionTimeInMinutes\": 5}"), 412, "InMB is missing");
+        assertRefused(
+                admin.call("POST", topic + "/retention", "{\"retentionTimeInMinutes\": 5}"), 412, "InMB is missing");
         admin.call("POST", topic + "/retention", "{\"retentionTimeInMinutes\": 5, \"retentionSizeInMB\": 64}");
         admin.call("POST", topic + "/messageTTL?messageTTL=60", "");
         assertThat(sluice("GET", "rates").getMap())

@@ -29,7 +29,9 @@ final class PolicyScripts {
     }
 
     private static void change(Script script, String method, String path, String body) throws Exception {
-        script.note(method + " " + path + " " + body, call(script, method, path, body).statusCode());
+        script.note(
+                method + " " + path + " " + body,
+                call(script, method, path, body).statusCode());
     }
 
     /** Pulsar applies a policy a little after its response. */
@@ -64,7 +66,8 @@ final class PolicyScripts {
         script.createPartitions(script.topic, 2);
         awaitPolicy(script, "retention", "none");
         for (List<Integer> limits : List.of(List.of(90, 100), List.of(-1, -1), List.of(-1, 5), List.of(0, 0))) {
-            JsonObject body = JsonObject.of("retentionSizeInMB", limits.get(1), "retentionTimeInMinutes", limits.get(0));
+            JsonObject body =
+                    JsonObject.of("retentionSizeInMB", limits.get(1), "retentionTimeInMinutes", limits.get(0));
             set(script, "retention", "", body.encode(), body.getMap().toString());
         }
         remove(script, "retention");
@@ -92,9 +95,9 @@ final class PolicyScripts {
                             producer.newMessage().sequenceId(id).value("" + id).send();
                     script.note(id + " is a duplicate", ((MessageIdAdv) receipt).getLedgerId() < 0);
                 }
-                script.attempt("a second producer with deduplication", () -> script.producer()
-                        .producerName("orders")
-                        .create());
+                script.attempt(
+                        "a second producer with deduplication",
+                        () -> script.producer().producerName("orders").create());
             }
         }
         Producer<String> restarted = script.producer().producerName("orders").create();
@@ -108,10 +111,14 @@ final class PolicyScripts {
     }
 
     private static void awaitBacklog(Script script, String path, String subscription, long expected) throws Exception {
-        await(script, "the backlog of " + subscription, expected, () -> stats(script, path)
-                .getJsonObject("subscriptions")
-                .getJsonObject(subscription)
-                .getLong("msgBacklog"));
+        await(
+                script,
+                "the backlog of " + subscription,
+                expected,
+                () -> stats(script, path)
+                        .getJsonObject("subscriptions")
+                        .getJsonObject(subscription)
+                        .getLong("msgBacklog"));
     }
 
     static void subscriptions(Script script, int partitions) throws Exception {
@@ -160,7 +167,9 @@ final class PolicyScripts {
         consumer.acknowledgeCumulative(Script.take(consumer, 5).getLast());
         MessageIdAdv third = (MessageIdAdv) ids.get(2);
         JsonObject id = JsonObject.of("ledgerId", third.getLedgerId(), "entryId", third.getEntryId());
-        script.note("reset", call(script, "POST", "/subscription/s/resetcursor", id.encode()).statusCode());
+        script.note(
+                "reset",
+                call(script, "POST", "/subscription/s/resetcursor", id.encode()).statusCode());
         script.note("replayed", Script.values(Script.take(consumer, 3)));
     }
 
@@ -189,7 +198,10 @@ final class PolicyScripts {
         script.note("before", status.call());
         change(script, "PUT", "/compaction", "");
         await(script, "after", "SUCCESS", status);
-        script.note("compacted", Script.readAll(script.reader(MessageId.earliest).readCompacted(true).create()));
+        script.note(
+                "compacted",
+                Script.readAll(
+                        script.reader(MessageId.earliest).readCompacted(true).create()));
         try (TableView<String> view = script.client
                 .newTableView(Schema.STRING)
                 .topic("persistent://public/default/" + script.topic)

@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.transactions;
 
-import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gateway.spi.session.TopicPattern;
+import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.link.KafkaResponse;

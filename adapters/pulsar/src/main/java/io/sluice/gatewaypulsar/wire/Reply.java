@@ -27,7 +27,8 @@ public record Reply(CommandType type, FieldWriter fields) {
                         .text(1, "Sluice")
                         .number(2, PROTOCOL_VERSION)
                         .number(3, maxMessageBytes)
-                        .message(4, new FieldWriter().flag(TOPIC_WATCHERS, true).flag(METADATA_WITHOUT_CREATION, true)));
+                        .message(
+                                4, new FieldWriter().flag(TOPIC_WATCHERS, true).flag(METADATA_WITHOUT_CREATION, true)));
     }
 
     /** Asks the client for its current token. */

@@ -1,11 +1,11 @@
 package io.sluice.connect.mirror;
 
-import io.sluice.client.PublishRejectedException;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.client.Consumer;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
+import io.sluice.client.PublishRejectedException;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
 import io.sluice.protocol.ClientDeclaration;

@@ -213,20 +213,26 @@ public final class AdapterAppender {
     }
 
     /** What makes a batch safe to repeat. */
-    private record Marks(@Nullable Stamp stamp, @Nullable LinkStep link, @Nullable SequenceStep step) {}
+    private record Marks(
+            @Nullable Stamp stamp,
+            @Nullable LinkStep link,
+            @Nullable SequenceStep step) {}
 
-    private void append(
-            QueueAddress partition,
-            Marks marks,
-            int count,
-            ByteBuffer messages,
-            Appended outcome) {
+    private void append(QueueAddress partition, Marks marks, int count, ByteBuffer messages, Appended outcome) {
         GroupProducer producer = Objects.requireNonNull(byGroup.get(partition.group()));
         ClientProducer open = Objects.requireNonNull(producer.open);
         List<Publish.Section> section = List.of(new Publish.Section(partition.queue(), count, messages.remaining()));
         long sequence = open.nextSequence();
         producer.unanswered.put(sequence, outcome);
-        open.append(
-                new Batch(Publish.ATOMIC, sequence, section, List.of(), messages.duplicate(), List.of(), marks.stamp, marks.link, marks.step));
+        open.append(new Batch(
+                Publish.ATOMIC,
+                sequence,
+                section,
+                List.of(),
+                messages.duplicate(),
+                List.of(),
+                marks.stamp,
+                marks.link,
+                marks.step));
     }
 }

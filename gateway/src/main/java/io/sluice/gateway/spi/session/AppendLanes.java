@@ -8,6 +8,7 @@ import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
+import io.sluice.queuegroups.api.command.SequenceStep;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
@@ -16,13 +17,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.sluice.queuegroups.api.command.SequenceStep;
-import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends the messages of one client to streams in order and without duplicates, and reports their offsets. The Pulsar
@@ -95,7 +95,8 @@ public final class AppendLanes implements AdapterAppender.Listener {
     /** Raises the last sequence number of a named producer from {@code expected} to {@code next}. */
     public record Step(long expected, long next) {}
 
-    private record Append(int count, ByteBuffer messages, @Nullable Step step, boolean patient, long sinceMs, Promise<Long> stored) {
+    private record Append(
+            int count, ByteBuffer messages, @Nullable Step step, boolean patient, long sinceMs, Promise<Long> stored) {
         long heapBytes() {
             return (long) APPEND_BYTES + messages.remaining();
         }

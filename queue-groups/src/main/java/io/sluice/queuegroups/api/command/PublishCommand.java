@@ -105,7 +105,18 @@ public record PublishCommand(
             ByteBuffer messages,
             @Nullable TransactionParts transaction,
             @Nullable Stamp stamp) {
-        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, stamp, /* keyedDigest= */ 0, /* link= */ null, /* step= */ null);
+        this(
+                epoch,
+                firstSequence,
+                atomic,
+                sections,
+                acks,
+                messages,
+                transaction,
+                stamp,
+                /* keyedDigest= */ 0,
+                /* link= */ null,
+                /* step= */ null);
     }
 
     /** Creates a command without a producer stamp. */
@@ -347,7 +358,8 @@ public record PublishCommand(
     }
 
     private static SequenceStep readStep(PayloadReader in, int sectionCount) {
-        if (sectionCount != 1 || (in.flags() & (ATOMIC | ACKS | TRANSACTION | ROUTED | ShardCommand.LINKED)) != ATOMIC) {
+        if (sectionCount != 1
+                || (in.flags() & (ATOMIC | ACKS | TRANSACTION | ROUTED | ShardCommand.LINKED)) != ATOMIC) {
             throw in.malformed("it raises a sequence number, and is not one atomic batch for one queue");
         }
         return SequenceStep.read(in);

@@ -3,7 +3,10 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.api.RefusalCause;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.SequenceStep;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.PartitionOutboxes;
 import io.sluice.queuegroups.machine.queue.Queue;
@@ -17,9 +20,6 @@ import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import io.sluice.queuegroups.machine.transaction.TransactionBranches;
 import java.nio.ByteBuffer;
 import java.util.List;
-import io.sluice.queuegroups.api.command.SequenceStep;
-import io.sluice.queuegroups.api.command.PublishCommand;
-import io.sluice.queuegroups.machine.entry.CommandReader;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,12 @@ final class IdempotentBatches {
      *
      * @param digest identifies the batch's contents; see {@link ProducerSequences#digestOf}
      */
-    void append(PublishCommands.Part batch, PublishCommand publish, long digest, CommandReader command, PublishOutcomes outcomes) {
+    void append(
+            PublishCommands.Part batch,
+            PublishCommand publish,
+            long digest,
+            CommandReader command,
+            PublishOutcomes outcomes) {
         Stamp stamp = Objects.requireNonNull(publish.stamp());
         Queue queue = batch.queue();
         int count = batch.count();
@@ -99,7 +104,8 @@ final class IdempotentBatches {
     }
 
     /** Stores a batch that is no duplicate, and returns its first offset. Returns 0 if it rejects the batch. */
-    private long store(Queue queue, PublishCommands.Part batch, Stamp stamp, ByteBuffer entry, PublishOutcomes outcomes) {
+    private long store(
+            Queue queue, PublishCommands.Part batch, Stamp stamp, ByteBuffer entry, PublishOutcomes outcomes) {
         int count = batch.count();
         queues.scheduler().touch(queue);
         Refused refused = checkQueue(queue, stamp, batch.newRuns(), entry);

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.LinkStep;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.SequenceStep;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
 import io.sluice.queuegroups.machine.context.Advice;
 import io.sluice.queuegroups.machine.context.ClientKey;
@@ -23,7 +24,6 @@ import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import java.util.ArrayList;
 import java.util.List;
-import io.sluice.queuegroups.api.command.SequenceStep;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -317,7 +317,15 @@ class CommandLayoutsTest {
         List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, 1));
         return Stream.of(
                 new MoveLinkCursorCommand(step),
-                new PublishCommand(1, 2, true, section, List.of(), bytes(9), null, null, 0, step));
+                new PublishCommand(1, 2, true, section, List.of(), bytes(9), null, null, 0, step, null));
+    }
+
+    @Test
+    void aBatchWithASequenceStepReadsWhatItWrites() throws ReflectiveOperationException {
+        List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, 1));
+        Stamp stamp = new Stamp(4, 5, 6, true);
+        eachPayloadReadsWhatItWrites(new PublishCommand(
+                1, 2, true, section, List.of(), bytes(9), null, stamp, 0, null, new SequenceStep("p", 7, 8)));
     }
 
     @ParameterizedTest

@@ -1,8 +1,8 @@
 package io.sluice.tenantmanager.control.queues;
 
-import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.Names;
@@ -125,9 +125,10 @@ public final class QueueRules {
     }
 
     private static @Nullable Refused checkHeldStream(QueueOptions options, int version, String name, String field) {
-        QueueOption<?> other = options.has(QueueOption.TTL_MS) ? QueueOption.TTL_MS : QueueOption.COMPACT;
+        boolean expires = options.get(QueueOption.TTL_MS) > 0;
+        QueueOption<?> other = expires ? QueueOption.TTL_MS : QueueOption.COMPACT;
         return options.get(QueueOption.KEEP_UNACKED)
-                        && options.has(other)
+                        && (expires || options.get(QueueOption.COMPACT))
                         && !FormatFeature.HELD_STREAM_OPTIONS.isIn(version)
                 ? Refused.invalid(
                         field + QueueOption.KEEP_UNACKED,

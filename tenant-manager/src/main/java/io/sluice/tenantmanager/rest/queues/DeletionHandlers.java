@@ -1,21 +1,15 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import io.sluice.tenantmanager.service.change.SoftDeletions;
-import io.sluice.tenantmanager.service.change.SoftDeletions.Choice;
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
-import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
-import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.KeptKey;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
@@ -32,8 +26,9 @@ import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.change.ChangeOrder;
 import io.sluice.tenantmanager.service.change.ExpiryChanges;
 import io.sluice.tenantmanager.service.change.PerformOptions;
+import io.sluice.tenantmanager.service.change.SoftDeletions;
+import io.sluice.tenantmanager.service.change.SoftDeletions.Choice;
 import io.sluice.tenantmanager.service.inspect.ExpiryReports;
-import io.sluice.tenantmanager.service.inspect.Surveys;
 import io.sluice.tenantmanager.service.permission.ChangePermissions;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -46,9 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Handles the requests that delete queues and queue groups, and that list, undelete and erase deleted items. A deletion

@@ -1,19 +1,10 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import io.sluice.tenantmanager.service.change.SoftDeletions;
-import io.sluice.tenantmanager.service.change.SoftDeletions.Choice;
-import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.FormatVersion;
-import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
-import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
-import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
-import io.sluice.tenantmanager.control.tenants.KeptContents;
-import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Declined;
@@ -23,10 +14,10 @@ import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.change.ChangeOrder;
 import io.sluice.tenantmanager.service.change.PerformOptions;
 import io.sluice.tenantmanager.service.change.ShardChanges;
-import io.sluice.tenantmanager.service.inspect.Surveys;
+import io.sluice.tenantmanager.service.change.SoftDeletions;
+import io.sluice.tenantmanager.service.change.SoftDeletions.Choice;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 
 /**

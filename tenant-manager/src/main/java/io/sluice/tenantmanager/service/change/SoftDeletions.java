@@ -2,42 +2,21 @@ package io.sluice.tenantmanager.service.change;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
-import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.QueueOption;
-import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
-import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.ControlState;
-import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
-import io.sluice.tenantmanager.control.tenants.KeptKey;
-import io.sluice.tenantmanager.control.tenants.Offboarding;
-import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.ControlService;
-import io.sluice.tenantmanager.service.inspect.ExpiryReports;
 import io.sluice.tenantmanager.service.inspect.Surveys;
-import io.sluice.tenantmanager.service.permission.ChangePermissions;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -150,7 +129,8 @@ public final class SoftDeletions {
         return surveys.subscription(parts, drop.subscription(), 0)
                 .compose(
                         found -> keep(tenant, drop, found, keepMs),
-                        failure -> Future.succeededFuture(new Choice.Unanswered(parts.get(0).group(), failure)));
+                        failure -> Future.succeededFuture(
+                                new Choice.Unanswered(parts.get(0).group(), failure)));
     }
 
     private Future<Choice> keep(

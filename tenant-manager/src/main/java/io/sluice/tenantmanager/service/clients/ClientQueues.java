@@ -1,9 +1,5 @@
 package io.sluice.tenantmanager.service.clients;
 
-import io.sluice.tenantmanager.service.change.SoftDeletions;
-import io.sluice.tenantmanager.api.SubscriptionAdmin;
-import io.sluice.tenantmanager.control.tenants.Offboarding;
-import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.NotLeaderException;
 import io.sluice.protocol.ErrorCode;
@@ -21,13 +17,16 @@ import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueAdmin.LastRedrive;
 import io.sluice.tenantmanager.api.QueueAdmin.Settings;
+import io.sluice.tenantmanager.api.SubscriptionAdmin;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand.PutQueue;
 import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.command.ControlResult;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.TenantDirectory;
@@ -36,6 +35,7 @@ import io.sluice.tenantmanager.service.change.ChangeOrder;
 import io.sluice.tenantmanager.service.change.ChangeRequests;
 import io.sluice.tenantmanager.service.change.PerformOptions;
 import io.sluice.tenantmanager.service.change.Redrives;
+import io.sluice.tenantmanager.service.change.SoftDeletions;
 import io.sluice.tenantmanager.service.forecast.Forecast;
 import io.sluice.tenantmanager.service.inspect.PartitionStats;
 import io.sluice.tenantmanager.service.inspect.PartitionSums;
@@ -194,21 +194,23 @@ public final class ClientQueues implements QueueAdmin {
 
     private Future<Verdict> performNow(Requester requester, ChangeOrder order) {
         return changes.perform(order, requester, PerformOptions.UNREPORTED)
-                        .map(outcome -> outcome.result() instanceof ControlResult.Done && !outcome.confirmed()
-                                ? refused(
-                                        ErrorCode.UNAVAILABLE,
-                                        "the change is not effective yet: send the request again")
-                                : verdict(outcome.result()));
+                .map(outcome -> outcome.result() instanceof ControlResult.Done && !outcome.confirmed()
+                        ? refused(ErrorCode.UNAVAILABLE, "the change is not effective yet: send the request again")
+                        : verdict(outcome.result()));
     }
 
     @Override
     public Future<Verdict> softDelete(Caller caller, QueueAddress queue) {
         var retire = new SoftDeleteCommand.RetireItem(
                 caller.key().tenant(), queue.group(), queue.queue(), Offboarding.DEFAULT_KEEP_MS, /* contents= */ null);
-        return rateLimited(caller, () -> deletions
-                .of(retire)
-                .map(choice -> choice instanceof SoftDeletions.Choice.Soft(ControlCommand soft) ? soft : retire.forGood())
-                .compose(command -> performNow(caller, ChangeOrder.of(command))));
+        return rateLimited(
+                caller,
+                () -> deletions
+                        .of(retire)
+                        .map(choice -> choice instanceof SoftDeletions.Choice.Soft(ControlCommand soft)
+                                ? soft
+                                : retire.forGood())
+                        .compose(command -> performNow(caller, ChangeOrder.of(command))));
     }
 
     @Override

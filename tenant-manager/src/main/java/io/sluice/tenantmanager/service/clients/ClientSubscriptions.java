@@ -1,67 +1,31 @@
 package io.sluice.tenantmanager.service.clients;
 
-import io.sluice.log.api.LogUnavailableException;
-import io.sluice.log.api.NotLeaderException;
 import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.GroupForm;
-import io.sluice.protocol.Names;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.QueueOption;
-import io.sluice.queuegroups.api.ConsumerGroupPage;
-import io.sluice.queuegroups.api.ShardQuestion;
-import io.sluice.queuegroups.api.transaction.StreamProducers;
-import io.sluice.queuegroups.api.transaction.TransactionPage;
-import io.sluice.tenantmanager.admission.OpenOperations;
-import io.sluice.tenantmanager.api.GroupView;
-import io.sluice.tenantmanager.api.QueueAdmin;
-import io.sluice.tenantmanager.api.QueueAdmin.LastRedrive;
-import io.sluice.tenantmanager.api.QueueAdmin.Settings;
-import io.sluice.tenantmanager.api.TenantView;
-import io.sluice.tenantmanager.api.Verdict;
-import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.ControlCommand.PutQueue;
-import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
-import io.sluice.tenantmanager.control.command.ControlResult;
-import io.sluice.tenantmanager.control.state.ControlState;
-import io.sluice.tenantmanager.control.tenants.QueuePart;
-import io.sluice.tenantmanager.control.tenants.TenantRecord;
-import io.sluice.tenantmanager.directory.TenantDirectory;
-import io.sluice.tenantmanager.service.ControlService;
-import io.sluice.tenantmanager.service.change.ChangeOrder;
-import io.sluice.tenantmanager.service.change.ChangeRequests;
-import io.sluice.tenantmanager.service.change.PerformOptions;
-import io.sluice.tenantmanager.service.change.Redrives;
-import io.sluice.tenantmanager.service.forecast.Forecast;
-import io.sluice.tenantmanager.service.inspect.PartitionStats;
-import io.sluice.tenantmanager.service.inspect.PartitionSums;
-import io.sluice.tenantmanager.service.inspect.Surveys;
-import io.sluice.tenantmanager.service.permission.Requester;
-import io.sluice.tenantmanager.service.reconcile.GroupFloors;
-import io.sluice.tenantmanager.spi.DataShards;
-import io.vertx.core.Future;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import io.sluice.tenantmanager.service.change.SoftDeletions;
-import io.sluice.tenantmanager.service.change.ShardChanges;
-import io.sluice.tenantmanager.service.inspect.PartitionCalls;
-import io.sluice.tenantmanager.api.SubscriptionAdmin;
-import io.sluice.queuegroups.api.SubscriptionStats;
-import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.protocol.StartPosition;
-import io.sluice.tenantmanager.control.tenants.Offboarding;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.api.QueueAdmin.Caller;
 import io.sluice.tenantmanager.api.QueueAdmin.Paged;
-import io.sluice.tenantmanager.service.change.SoftDeletions.Choice;
+import io.sluice.tenantmanager.api.SubscriptionAdmin;
+import io.sluice.tenantmanager.api.Verdict;
+import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.Offboarding;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.change.ChangeOrder;
+import io.sluice.tenantmanager.service.change.ChangeRequests;
+import io.sluice.tenantmanager.service.change.ShardChanges;
+import io.sluice.tenantmanager.service.change.SoftDeletions;
+import io.sluice.tenantmanager.service.change.SoftDeletions.Choice;
+import io.sluice.tenantmanager.service.inspect.PartitionCalls;
+import io.sluice.tenantmanager.service.inspect.PartitionStats;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.util.List;
 
 /** Serves the calls with which clients of other brokers' protocols inspect, move and delete subscriptions. */
 record ClientSubscriptions(
@@ -111,7 +75,8 @@ record ClientSubscriptions(
         var drop = new ControlCommand.DropSubscription(
                 caller.key().tenant(), stream.group(), stream.queue(), subscription, /* delete= */ true);
         return queues.rateLimited(
-                caller, () -> deletions.of(drop, Offboarding.DEFAULT_KEEP_MS).compose(choice -> switch (choice) {
+                caller,
+                () -> deletions.of(drop, Offboarding.DEFAULT_KEEP_MS).compose(choice -> switch (choice) {
                     case Choice.Soft soft -> queues.performNow(caller, ChangeOrder.of(soft.command()));
                     case Choice.ForGood _ ->
                         queues.performNow(caller, changes.shardChanges().dropSubscription(drop));

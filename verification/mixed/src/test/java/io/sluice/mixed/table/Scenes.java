@@ -280,7 +280,7 @@ final class Scenes {
                 drawn("settle").with("slot", 0),
                 byApp("consume").with("slot", 2),
                 oneOf("pulsarPolicy", "pulsarPolicy", "pulsarManage", "pulsarStats"),
-drawn("pulsarBatch"),
+                drawn("pulsarBatch"),
                 oneOf("pulsarAddPartitions", "pulsarSeek", "pulsarUnsubscribe", "patchQueue", "moveGroup", "restart"),
                 drawn("settle").with("slot", 0),
                 drawn("settle").with("slot", 1),

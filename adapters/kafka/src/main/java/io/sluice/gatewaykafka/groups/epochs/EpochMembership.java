@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
-import io.sluice.gateway.spi.session.TopicPattern;
 import io.sluice.gateway.spi.session.RefusalEventLimiter;
+import io.sluice.gateway.spi.session.TopicPattern;
 import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupPhase;

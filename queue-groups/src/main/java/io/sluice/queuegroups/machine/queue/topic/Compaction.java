@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
-import java.util.function.LongSupplier;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.command.DropCommand;
@@ -17,6 +16,7 @@ import io.sluice.queuegroups.machine.store.RunFinder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,6 @@ import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.state.DueTimes;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
-import io.sluice.queuegroups.machine.store.ListCursor;
 import io.sluice.queuegroups.machine.store.PositionRanges;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,33 +3,13 @@ package io.sluice.queuegroups.machine.queue.topic;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.DropReason;
-import io.sluice.queuegroups.api.command.TruncateCommand;
-import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
-import io.sluice.queuegroups.machine.context.QueueTotals;
-import io.sluice.queuegroups.machine.state.Check;
-import io.sluice.queuegroups.machine.state.StateReader;
-import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
-import io.sluice.queuegroups.machine.store.Chunk;
-import io.sluice.queuegroups.machine.store.DelayedRuns;
-import io.sluice.queuegroups.machine.store.ListCursor;
-import io.sluice.queuegroups.machine.store.ListEdits;
 import io.sluice.queuegroups.machine.store.MessageList;
-import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
-import io.sluice.queuegroups.machine.store.RunDeque;
-import io.sluice.queuegroups.machine.store.SessionMarks;
-import io.sluice.queuegroups.machine.store.SharedRuns;
-import io.sluice.queuegroups.machine.store.Ttl;
-import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import io.sluice.queuegroups.machine.store.RunFinder;
+import io.sluice.queuegroups.machine.store.Ttl;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the {@code ttlMs} of a stream with {@code keepUnacked}: its durable subscriptions skip the expired messages,
@@ -47,7 +27,7 @@ final class SubscriptionTtl {
         long floor = list.extras.lowestSubscriptionFloor();
         return floor < list.ready.end()
                         && list.retains()
-                        && list.definition().options().has(QueueOption.TTL_MS)
+                        && list.definition().options().get(QueueOption.TTL_MS) > 0
                         && list.context.shard().has(FormatFeature.HELD_STREAM_OPTIONS)
                 ? new RunFinder(list.ready).at(Math.max(floor, list.ready.headPosition()))
                 : null;
@@ -55,7 +35,10 @@ final class SubscriptionTtl {
 
     private static long expiryMs(TopicMessageList list, Run run) {
         QueueDefinition stream = list.definition();
-        return new Ttl(stream.options().get(QueueOption.TTL_MS), Ttl.UNCHANGED, stream.ttl().pause())
+        return new Ttl(
+                        stream.options().get(QueueOption.TTL_MS),
+                        Ttl.UNCHANGED,
+                        stream.ttl().pause())
                 .queueExpiryMs(MessageList.enteredMs(run));
     }
 
