@@ -149,21 +149,25 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
                     .filter(name -> name.startsWith(PULSAR_PREFIX))
                     .forEach(kept.labels::add);
         }
-        if (labels.containsKey(ROCKETMQ_MARK) && !fileLabels.contains(ROCKETMQ_MARK)) {
-            kept.options.addAll(OF_ROCKETMQ);
-            kept.labels.add(ROCKETMQ_MARK);
-            // A retry topic inherits it from its topic.
-            if (address.contains("/retry.")) {
-                kept.options.add(QueueOption.KEEP_UNACKED.label());
-            }
-        }
-        if (labels.containsKey(ROCKETMQ_QUEUES) && !fileLabels.contains(ROCKETMQ_QUEUES)) {
-            kept.labels.add(ROCKETMQ_QUEUES);
-        }
+        kept.addOfRocketMq(address, labels.keySet(), fileLabels);
         if (address.equals("mqtt/topics") && options.get(QueueOption.KEY_SYNTAX) == KeySyntax.MQTT) {
             kept.options.addAll(labelsOf(QueueOption.FORM, QueueOption.KEY_SYNTAX));
         }
         return kept;
+    }
+
+    private void addOfRocketMq(String address, Set<String> queueLabels, Set<String> fileLabels) {
+        if (queueLabels.contains(ROCKETMQ_MARK) && !fileLabels.contains(ROCKETMQ_MARK)) {
+            options.addAll(OF_ROCKETMQ);
+            labels.add(ROCKETMQ_MARK);
+            // A retry topic inherits it from its topic.
+            if (address.contains("/retry.")) {
+                options.add(QueueOption.KEEP_UNACKED.label());
+            }
+        }
+        if (queueLabels.contains(ROCKETMQ_QUEUES) && !fileLabels.contains(ROCKETMQ_QUEUES)) {
+            labels.add(ROCKETMQ_QUEUES);
+        }
     }
 
     private static Set<String> ofNote(String note, QueueOptions current) {

@@ -2,6 +2,8 @@ package io.sluice.tenantmanager.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
@@ -188,6 +190,28 @@ class ControlMachineTest {
         assertThat(EntryCodec.mapper().writeValueAsString(owned.withOwnership(Ownership.NONE, plain.changedMs())))
                 .isEqualTo(EntryCodec.mapper().writeValueAsString(plain))
                 .doesNotContain("owner");
+    }
+
+    @Test
+    void aTenantKeepsTheFormatOfItsCreation() throws Exception {
+        runFormat(6);
+        done(Commands.tenant("older"));
+        runFormat(7);
+        done(Commands.tenant("older", Commands.group("added")));
+        done(Commands.tenant("newer"));
+        TenantRecord imported = state.tenant("newer").withIdentity(9, 9, "copy");
+
+        assertThat(state.tenant("older").wasCreatedWith(FormatFeature.TENANT_FORMATS))
+                .isFalse();
+        assertThat(EntryCodec.mapper().writeValueAsString(state.tenant("older")))
+                .doesNotContain("createdFormat");
+        assertThat(imported.wasCreatedWith(FormatFeature.TENANT_FORMATS)).isTrue();
+        assertThat(new ImportStep.BeginImport("copy", imported, "n1", 1).since())
+                .isEqualTo(7);
+    }
+
+    private void runFormat(int version) {
+        state.cluster(new ClusterMap(version, 0, List.of(), List.of(), List.of(), "", List.of(), false, null));
     }
 
     @Test
