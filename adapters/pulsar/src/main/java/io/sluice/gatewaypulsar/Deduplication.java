@@ -8,7 +8,7 @@ import io.sluice.gateway.spi.session.AppendLanes.Target;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.Ranges;
+import io.sluice.protocol.frame.Ranges;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

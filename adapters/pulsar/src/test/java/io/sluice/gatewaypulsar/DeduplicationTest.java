@@ -1,5 +1,6 @@
 package io.sluice.gatewaypulsar;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -219,17 +220,17 @@ class DeduplicationTest {
         assertThat(rig.stored()).containsExactly("7", "7");
     }
 
-    @Test
-    void aGeneratedNameLeavesNoProducerInTheShard() {
-        client = rig.connect().withProducer();
-        send(0);
+    @ParameterizedTest
+    @CsvSource({"orders, 4", "sluice-0123456789abcdef, -1"})
+    void onlyAGeneratedNameIsForgottenWhenItsProducerIsClosed(String name, long lastId) {
+        connect(name);
+        send(4);
         client.all();
-        int count = rig.node.shards.producers();
         client.ask(
                 WireClient.command(
                         Type.CLOSE_PRODUCER,
                         all -> all.setCloseProducer().setProducerId(1).setRequestId(2)),
                 Type.SUCCESS);
-        assertThat(rig.node.shards.producers()).isEqualTo(count - 1);
+        assertThat(connect(name)).isEqualTo(lastId);
     }
 }

@@ -114,6 +114,11 @@ public record Batch(
         return (flags & Publish.MANDATORY) != 0;
     }
 
+    /** Returns whether messages may be scheduled or prepared. With a step and without a stamp, all of them must be. */
+    public boolean mayDefer() {
+        return !atomic() || (step != null && stamp == null);
+    }
+
     public boolean atomic() {
         return (flags & Publish.ATOMIC) != 0 || isTransaction() || !receipts.isEmpty();
     }

@@ -186,7 +186,7 @@ final class PublishTarget {
             }
             MessageValidator.Checked checked = validator
                     .get()
-                    .check(publish.messages(), position, section.bytes(), section.count(), !publish.atomic());
+                    .check(publish.messages(), position, section.bytes(), section.count(), publish.mayDefer());
             if (!checked.ok()) {
                 String problem = "PUBLISH to " + section.queue() + ": " + checked.problem();
                 return Checked.refused(Refusal.of(ErrorCode.BAD_FRAME, problem));

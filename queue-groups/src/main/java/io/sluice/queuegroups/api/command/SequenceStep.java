@@ -3,7 +3,8 @@ package io.sluice.queuegroups.api.command;
 /**
  * Raises the last sequence number of a named producer, together with a batch that another producer of the same node
  * publishes. It serves clients that choose their own sequence numbers, which may have gaps, and which a rejection does
- * not use up. The batch is stored only if the named producer is open, and has the expected number. Immutable.
+ * not use up. The batch is stored only if the named producer is open, and has the expected number. A batch without a
+ * producer stamp must consist of scheduled messages. Immutable.
  *
  * <p>Layout: {@code string producer, u64 expected, u64 next}.
  */

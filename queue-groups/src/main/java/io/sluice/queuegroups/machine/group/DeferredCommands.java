@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
+import java.util.List;
+import java.util.Objects;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
@@ -27,24 +29,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Accepts the scheduled and prepared messages of a publish, and applies DECIDE and CHECK_PREPARED. */
 record DeferredCommands(GroupContext context, Queues queues) {
+    private static final Rejection MALFORMED = new Rejection(ErrorCode.BAD_FRAME, "the deferral is malformed");
+
     private record Rejection(ErrorCode code, String message) {}
 
     /** Stores one message that has a deferral, and confirms or rejects it. */
     void defer(Queue queue, NewRun single, ByteBuffer entry, PublishOutcomes outcomes) {
         Deferral deferral = Deferral.of(entry, single.offset());
-        if (deferral == null || deferral.timeMs() < 0 || deferral.partition() < Partitioner.ANY) {
-            outcomes.rejectNext(ErrorCode.BAD_FRAME, "the deferral is malformed");
+        if (deferral == null || !isWellFormed(deferral)) {
+            outcomes.rejectNext(MALFORMED.code, MALFORMED.message);
             return;
         }
         Rejection rejection = check(queue, deferral, single, entry);
         if (rejection != null) {
             outcomes.rejectNext(rejection.code, rejection.message);
-        } else if (queues.deferred()
-                .getOrCreate(queue.definition().queueId())
-                .add(DeferredRuns.of(single, entry, deferral, queue.definition()), deferral, outcomes.keyName())) {
+        } else if (add(queue, deferral, single, entry, outcomes)) {
             outcomes.confirm(1);
-            queue.totals().markUsed();
-            queues.scheduler().touch(queue);
         } else {
             String remedy = deferral.isPrepared() ? "commit it or roll it back" : "cancel it";
             outcomes.rejectNext(
@@ -52,6 +52,45 @@ record DeferredCommands(GroupContext context, Queues queues) {
                     "a message with this id waits for queue "
                             + queue.definition().name() + " already: " + remedy + " first, or choose another id");
         }
+    }
+
+    /**
+     * Stores and confirms all messages, or rejects them all, and returns which it did. Each must be scheduled. One
+     * whose id is in use counts as stored.
+     */
+    boolean deferAll(Queue queue, List<NewRun> newRuns, ByteBuffer entry, PublishOutcomes outcomes) {
+        List<NewRun> singles = NewRun.singles(newRuns, entry);
+        for (NewRun single : singles) {
+            Deferral deferral = Deferral.isIn(entry, single.offset()) ? Deferral.of(entry, single.offset()) : null;
+            Rejection rejection = deferral == null || !isWellFormed(deferral) || deferral.isPrepared()
+                    ? MALFORMED
+                    : check(queue, deferral, single, entry);
+            if (rejection != null) {
+                outcomes.reject(singles.size(), rejection.code, rejection.message);
+                return false;
+            }
+        }
+        for (NewRun single : singles) {
+            add(queue, Objects.requireNonNull(Deferral.of(entry, single.offset())), single, entry, outcomes);
+        }
+        outcomes.confirm(singles.size());
+        return true;
+    }
+
+    private static boolean isWellFormed(Deferral deferral) {
+        return deferral.timeMs() >= 0 && deferral.partition() >= Partitioner.ANY;
+    }
+
+    /** Returns false if a message with that id waits already. */
+    private boolean add(Queue queue, Deferral deferral, NewRun single, ByteBuffer entry, PublishOutcomes outcomes) {
+        boolean isNew = queues.deferred()
+                .getOrCreate(queue.definition().queueId())
+                .add(DeferredRuns.of(single, entry, deferral, queue.definition()), deferral, outcomes.keyName());
+        if (isNew) {
+            queue.totals().markUsed();
+            queues.scheduler().touch(queue);
+        }
+        return isNew;
     }
 
     /** Finds what would keep the message from its queue later, while its publisher can still be told. */

@@ -143,7 +143,7 @@ final class PublishCommands {
             long digest = producers.sequences.digestOf(publish, command.entry());
             batches.append(parts.get(0), publish, digest, command, outcomes);
         } else if (step != null) {
-            storeWithStep(command, step, parts, outcomes);
+            deferWithStep(command, step, parts.get(0), outcomes);
         } else if (publish.atomic() && context.shard().has(FormatFeature.SHARD_TRANSACTIONS)) {
             atomic.storeAtomically(client, acks, parts, command, outcomes);
         } else if (!publish.atomic() || atomic.checkVersion1(acks, parts, command.entry(), outcomes)) {
@@ -154,14 +154,14 @@ final class PublishCommands {
         outcomes.finish();
     }
 
-    /** Stores a batch without a stamp and raises the sequence number of its named producer, or does neither. */
-    private void storeWithStep(CommandReader command, SequenceStep step, List<Part> parts, PublishOutcomes outcomes) {
-        ClientKey client = ClientKey.of(command);
-        String conflict = producers.conflict(step, client.origin());
-        if (conflict != null) {
-            outcomes.reject(parts.get(0).count(), ErrorCode.CONFLICT, conflict);
-        } else if (new AtomicPublishes(context, queues)
-                .storeAtomically(client, PulledAcks.NONE, parts, command, outcomes)) {
+    /** Stores scheduled messages and raises the sequence number of their named producer, or does neither. */
+    private void deferWithStep(CommandReader command, SequenceStep step, Part part, PublishOutcomes outcomes) {
+        String conflict = producers.conflict(step, command.origin());
+        if (part.queue == null) {
+            outcomes.reject(part.count, ErrorCode.NOT_FOUND, RefusalCause.NO_QUEUE.text());
+        } else if (conflict != null) {
+            outcomes.reject(part.count, ErrorCode.CONFLICT, conflict);
+        } else if (new DeferredCommands(context, queues).deferAll(part.queue, part.newRuns, command.entry(), outcomes)) {
             producers.take(step);
         }
     }
