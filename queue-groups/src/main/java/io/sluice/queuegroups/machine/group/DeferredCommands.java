@@ -1,7 +1,5 @@
 package io.sluice.queuegroups.machine.group;
 
-import java.util.List;
-import java.util.Objects;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
@@ -25,6 +23,8 @@ import io.sluice.queuegroups.machine.queue.deferred.PreparedMessages;
 import io.sluice.queuegroups.machine.queue.deferred.QueueDeferrals;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts the scheduled and prepared messages of a publish, and applies DECIDE and CHECK_PREPARED. */

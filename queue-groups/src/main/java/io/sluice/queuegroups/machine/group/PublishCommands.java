@@ -161,7 +161,8 @@ final class PublishCommands {
             outcomes.reject(part.count, ErrorCode.NOT_FOUND, RefusalCause.NO_QUEUE.text());
         } else if (conflict != null) {
             outcomes.reject(part.count, ErrorCode.CONFLICT, conflict);
-        } else if (new DeferredCommands(context, queues).deferAll(part.queue, part.newRuns, command.entry(), outcomes)) {
+        } else if (new DeferredCommands(context, queues)
+                .deferAll(part.queue, part.newRuns, command.entry(), outcomes)) {
             producers.take(step);
         }
     }
