@@ -125,9 +125,7 @@ public final class ConsumerGroupCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            description =
-                    "Reset the offsets of a consumer group, to read messages again or to skip them. Stop its consumers first.")
+    @Command(description = "Reset the offsets of a stopped consumer group, to read messages again or to skip them.")
     void reset(
             @Mixin AdminOptions admin,
             @Option(names = "--group", paramLabel = "GROUP", defaultValue = "kafka", description = HOME) String home,

@@ -27,7 +27,9 @@ const COLUMNS = [
 /** @param {Reset} reset */
 function preview({ lag, partitions, consequences: [{ messages }], warnings }) {
   return html`<p>The lag in these partitions will be ${count(lag)}.
-      ${messages ? html`<strong class="bad">The reset skips up to ${several(messages, "message")}.</strong>` : nothing}</p>
+      ${messages
+        ? html`<strong class="bad">The reset skips up to ${several(messages, "message")}.</strong>`
+        : nothing}</p>
     ${warn(warnings)} ${ui.table(COLUMNS, partitions.slice(0, MAX_LISTED))}
     ${partitions.length > MAX_LISTED
       ? html`<p class="faint">The first ${MAX_LISTED} of ${several(partitions.length, "partition")}.</p>`

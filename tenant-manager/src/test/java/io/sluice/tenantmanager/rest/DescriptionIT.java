@@ -141,7 +141,8 @@ class DescriptionIT {
             "PUT " + QUEUES + "/history {'form':'stream','maxAgeMs':60000}",
             "PUT " + QUEUES + "/history/subscriptions/billing/mode {'mode':'keyed'}",
             "POST " + QUEUES + "/history/subscriptions/billing/seek {'to':'earliest'}",
-            "POST /tenants/acme/groups/orders/consumer-groups/reset {'id':'g','topic':'history','to':'1','create':true}",
+            "POST /tenants/acme/groups/orders/consumer-groups/reset"
+                    + " {'id':'g','topic':'history','to':'1','create':true}",
             "PUT /tenants/reader {'groups':[{'name':'in','queues':[{'name':'q'}]}]}",
             "PUT " + OFFER + "?dryRun=true {}",
             "PUT " + OFFER + " {'filter':'a.*','history':true}",
