@@ -140,10 +140,7 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
                 .filter(labels::containsKey)
                 .forEach(kept.labels::add);
         if (labels.containsKey(PULSAR_MARK) && !fileLabels.contains(PULSAR_MARK)) {
-            kept.options.addAll(OF_PULSAR);
-            if (!OptionRules.endsEviction(fileOptions)) {
-                kept.options.add(QueueOption.EVICT_ACKED.label());
-            }
+            kept.options.addAll(ofPulsar(fileOptions));
             kept.labels.addAll(List.of(PULSAR_MARK, PULSAR_PARTITIONED));
             labels.keySet().stream()
                     .filter(name -> name.startsWith(PULSAR_PREFIX))
@@ -168,6 +165,14 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
         if (queueLabels.contains(ROCKETMQ_QUEUES) && !fileLabels.contains(ROCKETMQ_QUEUES)) {
             labels.add(ROCKETMQ_QUEUES);
         }
+    }
+
+    private static Set<String> ofPulsar(Map<String, ?> fileOptions) {
+        Set<String> options = new HashSet<>(OF_PULSAR);
+        if (!OptionRules.endsEviction(fileOptions)) {
+            options.add(QueueOption.EVICT_ACKED.label());
+        }
+        return options;
     }
 
     private static Set<String> ofNote(String note, QueueOptions current) {

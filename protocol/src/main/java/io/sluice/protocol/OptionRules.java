@@ -217,8 +217,8 @@ public final class OptionRules {
     }
 
     /**
-     * Returns whether a request turns {@code evictAcked} off without naming it. That is so if it sets a retention limit,
-     * since somebody has then asked for that retention, or if it sets an option that does not fit.
+     * Returns whether a request turns {@code evictAcked} off without naming it. That is so if it sets a retention
+     * limit, since somebody has then asked for that retention, or if it sets an option that does not fit.
      *
      * @param request options by label, as JSON has them
      */

@@ -20,8 +20,8 @@ import java.util.List;
  * a shard has {@link TenantCounts}, the counts of all tenants follow; releases that do not support format version 4
  * ignore them. Likewise, if any tenant of a node has {@link UnackedCounts}, three {@code u64} values follow for each
  * tenant: consumers, borrowed messages and waiting messages. Releases before format version 7 ignore those. They also
- * ignore the {@link EvictableBytes}, two {@code u64} values for each tenant, which follow a shard's counts if any tenant
- * has some.
+ * ignore the {@link EvictableBytes}, two {@code u64} values for each tenant, which follow a shard's counts if any
+ * tenant has some.
  */
 final class UsageCodec {
     static final byte VERSION = 1;

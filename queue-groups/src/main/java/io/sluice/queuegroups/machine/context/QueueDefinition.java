@@ -289,10 +289,6 @@ public record QueueDefinition(
         return options.get(QueueOption.KEEP_UNACKED) && isStream();
     }
 
-    public boolean evictsAcked() {
-        return options.get(QueueOption.EVICT_ACKED) && keepsUnacked() && !compacts();
-    }
-
     /** Returns the name of the subscription for consumers that name none, or an empty string. */
     public String defaultSubscription() {
         return options.get(QueueOption.DEFAULT_SUBSCRIPTION);

@@ -122,8 +122,7 @@ final class QueueCommands {
 
     void evictAcked(CommandReader command) {
         EvictAckedCommand evict = EvictAckedCommand.read(command.payload());
-        if (queues.find(evict.queueId()) instanceof TopicQueue stream
-                && stream.definition().evictsAcked()) {
+        if (queues.find(evict.queueId()) instanceof TopicQueue stream && stream.ackedRange() != null) {
             stream.changeStream(list -> list.extras.evictAcked(evict.offset()));
             queues.scheduler().touch(stream);
         }

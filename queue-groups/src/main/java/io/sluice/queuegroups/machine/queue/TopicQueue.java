@@ -179,7 +179,7 @@ public final class TopicQueue implements Queue {
 
     /** Returns null unless this is a stream with {@code evictAcked}. Changes nothing. */
     public @Nullable AckedRange ackedRange() {
-        return definition().evictsAcked() ? lists.ackedRange() : null;
+        return definition().keepsUnacked() ? lists.ackedRange() : null;
     }
 
     /**

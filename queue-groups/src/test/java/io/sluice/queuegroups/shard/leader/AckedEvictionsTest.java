@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How a leader chooses the acked messages to evict. Two idle streams have got ten messages in turns, a minute apart. */
+/** How a leader chooses the acked messages to evict. Two streams have got ten messages in turns, a minute apart. */
 @VertxTest
 class AckedEvictionsTest {
     private static final long FIRST = 32;

@@ -1,9 +1,11 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.EvictableBytes;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.EvictAckedCommand;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -45,6 +47,10 @@ public final class AckedRange {
         this.list = list;
         this.ready = list.ready;
         this.closedAt = hasFloors ? OPEN : 0;
+    }
+
+    static boolean isEnabled(QueueDefinition queue) {
+        return queue.options().get(QueueOption.EVICT_ACKED) && queue.keepsUnacked() && !queue.compacts();
     }
 
     /** Notes a subscription's floor. If messages without a subscription precede it, the range starts again. */

@@ -100,7 +100,7 @@ public final class StreamExtras {
 
     /** Creates or discards the {@link AckedRange} according to the present definition. */
     void updateAckedRange() {
-        if (!messageList.retains() || !messageList.definition().evictsAcked()) {
+        if (!messageList.retains() || !AckedRange.isEnabled(messageList.definition())) {
             acked = null;
         } else if (acked == null) {
             acked = new AckedRange(messageList, floors != null);
