@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * sequence number of a named producer of the core. Delayed messages wait in the topic's home group, so a further
  * partition has a second named producer there.
  *
- * <p><em>Invariants:</em> a send is stored only after all earlier ones. So each id up to the highest stored one is a
- * duplicate. <em>Confined to:</em> the connection's event loop.
+ * <p><em>Invariants:</em> a send is stored only after all earlier ones that this class was given, and only while its
+ * connection has the name. <em>Confined to:</em> the connection's event loop.
  */
 final class Deduplication {
     private static final int HASH_BYTES = 16;
@@ -50,6 +50,8 @@ final class Deduplication {
         @Nullable
         ClientProducer open;
 
+        int epoch;
+
         /** Includes the sends without an outcome. */
         long last;
 
@@ -61,6 +63,7 @@ final class Deduplication {
                     .ask(core -> core.openProducer(request, this))
                     .map(producer -> {
                         open = producer;
+                        epoch = producer.epoch();
                         last = producer.nextSequence() - 1;
                         return producer;
                     });
@@ -153,7 +156,7 @@ final class Deduplication {
     /** Completes with the first offset, or with 0 for delayed messages. */
     Future<Long> store(int count, ByteBuffer messages, boolean delayed, long highestId) {
         Counter counter = delayed ? home : own;
-        Step step = new Step(counter.last, Math.max(counter.last, highestId + 1));
+        Step step = new Step(counter.epoch, counter.last, Math.max(counter.last, highestId + 1));
         counter.last = step.next();
         earlierLane = delayed == wasDelayed ? earlierLane : lastSend;
         wasDelayed = delayed;

@@ -200,7 +200,13 @@ record PolicyRoutes(AdminContext context) {
     }
 
     private Map<String, Object> compaction(QueueView stream) {
-        return stream.options().get(COMPACT) ? Map.of() : compacted(requestedIn(stream));
+        QueueOptions options = stream.options();
+        Retention asked = requestedIn(stream);
+        boolean hasOwnTime = options.get(MAX_AGE_MS) > 0
+                && !options.get(EVICT_ACKED)
+                && !options.with(context.topics().newRetention(stream.partitions()))
+                        .equals(options);
+        return options.get(COMPACT) ? Map.of() : compacted(asked == null && hasOwnTime ? Retention.of(options) : asked);
     }
 
     /** The call for one partition concerns all of them. */

@@ -116,20 +116,20 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
         if (run.firstOffset() == 0) {
             dismiss(Declined.notAllowed("subscription " + request.subscription() + " of " + topic.name()
                     + " has messages without an offset, from another queue type: consume them with another client"));
-        } else if (isDroppedReplay(run)) {
-            dismiss(null);
         } else if (!ended) {
+            reportDroppedReplay(run);
             prefetch.changed();
             held.add(source, run, pump);
         }
     }
 
-    /**
-     * Returns whether somebody else has moved the subscription back. Until it subscribes again, the Java client drops
-     * the messages that its last cumulative ack covers.
-     */
-    private boolean isDroppedReplay(Run run) {
-        return run.firstOffset() <= coveredOffset && run.failureCount() == 0 && link.library == ClientLibrary.JAVA;
+    /** The Java client drops the messages that its last cumulative ack covers, even after it has reconnected. */
+    private void reportDroppedReplay(Run run) {
+        if (run.firstOffset() <= coveredOffset && run.failureCount() == 0 && link.library == ClientLibrary.JAVA) {
+            coveredOffset = 0;
+            link.report("a subscription of " + topic.name().address() + " was moved back, but a running Java consumer"
+                    + " drops the messages up to its last cumulative ack: restart that consumer");
+        }
     }
 
     void permit(long count) {

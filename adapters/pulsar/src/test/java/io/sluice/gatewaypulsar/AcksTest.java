@@ -3,7 +3,9 @@ package io.sluice.gatewaypulsar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.command.SeekCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -253,5 +255,20 @@ class AcksTest {
         assertThat(ack(idle(SubType.Shared), 0)).contains("finish the upgrade");
         assertThat(ack(holder, 0)).isEqualTo(ACKED);
         assertThat(sendDelayed(rig.connect().withProducer(), 0)).isEqualTo(-1);
+    }
+
+    @Test
+    void aReplayThatTheJavaClientWouldDropLeavesAnEvent() {
+        rig.fill(3);
+        WireClient running = rig.connect().withConsumer(SubType.Exclusive, 10);
+        running.ack(AckType.Cumulative, 2);
+        assertThat(rig.node.refusals()).isEmpty();
+
+        long groupId =
+                rig.node.tenants.tenant(AdapterRig.ACME).groups().get("pulsar").groupId();
+        SeekCommand seek = new SeekCommand(rig.ledger(), PulsarRig.SUBSCRIPTION, StartPosition.EARLIEST);
+        rig.node.shards.submit(seek.forGroup(AdapterRig.ACME, groupId));
+        rig.node.passEverywhere(100);
+        assertThat(rig.node.refusals()).singleElement().asString().contains("restart that consumer");
     }
 }

@@ -190,6 +190,19 @@ class DeduplicationTest {
     }
 
     @Test
+    void aWaitingSendOfAFencedProducerDoesNotTakeTheIdsOfItsSuccessor() {
+        connect("orders");
+        send(0);
+        rig.node.shards.lose(CommandType.PUBLISH, 1);
+        client.send(WireClient.metadata(1), "old".getBytes(UTF_8));
+
+        assertThat(connect("orders")).isZero();
+        rig.node.passEverywhere(5_000);
+        send(1);
+        assertThat(rig.stored()).containsExactly("0", "1");
+    }
+
+    @Test
     void aProducerThatItsShardHasLostStoresNothingUntilItIsOpenedAgain() {
         connect("orders");
         send(0);

@@ -49,6 +49,11 @@ public interface ClientProducer {
 
     int handle();
 
+    /** Returns the number that tells this opening of a named producer from all others. */
+    default int epoch() {
+        return 0;
+    }
+
     /**
      * Returns the sequence number after the last append. Before the first append, that is the number after the last one
      * that has an outcome.

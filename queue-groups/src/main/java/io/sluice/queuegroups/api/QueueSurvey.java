@@ -184,6 +184,17 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
                 options.get(QueueOption.FORM) == GroupForm.STREAM ? QueueOption.MAX_AGE_MS : QueueOption.TTL_MS);
     }
 
+    /** Returns the age at which the durable subscriptions of a stream skip a message, or 0 for no limit. */
+    public static long subscriptionTtlMs(QueueOptions options) {
+        return options.get(QueueOption.FORM) == GroupForm.STREAM ? options.get(QueueOption.TTL_MS) : 0;
+    }
+
+    /** Returns whether the change of options shortens that age. */
+    public static boolean shortensSubscriptionTtl(QueueOptions before, QueueOptions after) {
+        long was = subscriptionTtlMs(before);
+        return subscriptionTtlMs(after) > 0 && (was == 0 || subscriptionTtlMs(after) < was);
+    }
+
     /** Returns whether the change of options shortens the time to live of messages. */
     public static boolean shortensLife(QueueOptions before, QueueOptions after) {
         return lifeMs(after) > 0 && (lifeMs(before) == 0 || lifeMs(after) < lifeMs(before));

@@ -171,10 +171,7 @@ public final class CommandCheck {
             case DECLARE -> DeclareCommand.read(in);
             case TICK, FAN_OUT -> checkEmpty(in);
             case SORT_LANES, PAUSE_WORK, INDEX_PAGE, RELOCATE -> readForBacklog(type, in);
-            case OUTAGE -> OutageCommand.read(in);
-            case SUSPEND_GROUP -> SuspendGroupCommand.read(in);
-            case EXPECT_LOCKOUT -> ExpectLockoutCommand.read(in);
-            case HOLD_EXPIRY -> HoldExpiryCommand.read(in);
+            case OUTAGE, SUSPEND_GROUP, EXPECT_LOCKOUT, HOLD_EXPIRY -> readForPause(type, in);
             case FORGET_USAGE -> ForgetUsageCommand.read(in);
             case RAISE_VERSION -> RaiseVersionCommand.read(in);
             case STATE_HASH -> StateHashCommand.read(in);
@@ -186,6 +183,15 @@ public final class CommandCheck {
             case SCREEN -> SelectorScanCommand.read(in);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
                 readMove(type, in);
+        };
+    }
+
+    private static Object readForPause(CommandType type, PayloadReader in) {
+        return switch (type) {
+            case OUTAGE -> OutageCommand.read(in);
+            case SUSPEND_GROUP -> SuspendGroupCommand.read(in);
+            case EXPECT_LOCKOUT -> ExpectLockoutCommand.read(in);
+            default -> HoldExpiryCommand.read(in);
         };
     }
 

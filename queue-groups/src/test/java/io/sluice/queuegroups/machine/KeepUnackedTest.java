@@ -30,6 +30,7 @@ import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand;
 import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand.Step;
 import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.machine.Clients.Taker;
+import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.stats.DroppedMessages;
 import io.sluice.queuegroups.shard.stats.NodeStats;
@@ -141,12 +142,15 @@ class KeepUnackedTest {
         absent("absent");
         publish(5);
         clients.pass(AGE_MS);
-        clients.apply(new HoldExpiryCommand(QUEUE, true).forGroup(TENANT, GROUP));
-        define(TWO.with(Map.of("ttlMs", 1_000)));
+        Queue stream = h.machine.mutableGroups().find(GROUP).queues().find(QUEUE);
+        assertThat(stream.skippedBy(h.nowMs, TWO.with(Map.of("ttlMs", 1_000)))).isEqualTo(5);
+        define(TWO.with(Map.of("ttlMs", AGE_MS + 1_000)));
+        // A hold of the whole group, as in a restore.
+        clients.apply(new HoldExpiryCommand(0, true).forGroup(TENANT, GROUP));
         clients.pass(AGE_MS);
         assertThat(missed()).containsExactly(0L);
 
-        clients.apply(new HoldExpiryCommand(QUEUE, false).forGroup(TENANT, GROUP));
+        clients.apply(new HoldExpiryCommand(0, false).forGroup(TENANT, GROUP));
         clients.pass(AGE_MS);
         assertThat(missed()).containsExactly(5L);
         assertThat(firstOffset()).isEqualTo(4);

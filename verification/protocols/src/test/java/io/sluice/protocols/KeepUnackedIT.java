@@ -155,6 +155,9 @@ class KeepUnackedIT {
 
     @Test
     void aTtlNeedsTheOptionAndAnotherTypeEndsBoth() {
+        publishAll();
+        assertThat(admin("PATCH", QUEUE + "?dryRun=true", "{'ttlMs':1000}").encode())
+                .contains(COUNT + " messages", "time to live of 1000 ms");
         admin("PATCH", QUEUE + "?force=true", "{'ttlMs':3600000}");
         assertThatThrownBy(() -> account.admin("PATCH", QUEUE + "?force=true", "{\"keepUnacked\":false}"))
                 .hasMessageContaining("cannot have ttlMs without keepUnacked");

@@ -157,14 +157,15 @@ final class PolicyScripts {
                 .stream().map(String::valueOf).sorted().toList();
     }
 
-    /** The Java client would drop the replay of what it has acked cumulatively, unless it subscribes again. */
     static void resetBesideAConsumer(Script script) throws Exception {
         Consumer<String> consumer = script.consumer(SubscriptionType.Exclusive)
                 .isAckReceiptEnabled(true)
                 .subscribe();
         List<MessageId> ids =
                 script.fill(script.producer().enableBatching(false).create(), 5);
-        consumer.acknowledgeCumulative(Script.take(consumer, 5).getLast());
+        for (Message<String> message : Script.take(consumer, 5)) {
+            consumer.acknowledge(message);
+        }
         MessageIdAdv third = (MessageIdAdv) ids.get(2);
         JsonObject id = JsonObject.of("ledgerId", third.getLedgerId(), "entryId", third.getEntryId());
         script.note(

@@ -118,6 +118,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
 
     private boolean flushScheduled;
     private int handle;
+    private int epoch;
 
     /** The client's next sequence number. It is ahead of {@link #inFlight} while publishes are throttled. */
     private long nextSequence;
@@ -218,6 +219,11 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     @Override
     public int handle() {
         return handle;
+    }
+
+    @Override
+    public int epoch() {
+        return epoch;
     }
 
     @Override
@@ -349,7 +355,8 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         if (partition != Partitions.ALL && tenant != null) {
             window.divideBy(tenant.maxPartitions(Partitions.home(group.name())));
         }
-        inFlight = newInFlight(response.epoch(), response.lastSequence());
+        epoch = response.epoch();
+        inFlight = newInFlight(epoch, response.lastSequence());
         nextSequence = response.lastSequence() + 1;
         raiseCredit();
         state = State.OPEN;

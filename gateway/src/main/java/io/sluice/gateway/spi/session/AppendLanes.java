@@ -2,6 +2,7 @@ package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.BatchThrottle.Claim;
 import io.sluice.gateway.spi.ClientConnection.BatchLimit;
+import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
@@ -92,8 +93,8 @@ public final class AppendLanes implements AdapterAppender.Listener {
         }
     }
 
-    /** Raises the last sequence number of a named producer from {@code expected} to {@code next}. */
-    public record Step(long expected, long next) {}
+    /** Raises the last sequence number of a named producer from {@code expected} to {@code next}, if that producer is still open in its {@link ClientProducer#epoch}. */
+    public record Step(int epoch, long expected, long next) {}
 
     private record Append(
             int count, ByteBuffer messages, @Nullable Step step, boolean patient, long sinceMs, Promise<Long> stored) {
@@ -103,7 +104,9 @@ public final class AppendLanes implements AdapterAppender.Listener {
 
         /** Returns whether their steps leave no gap. The gap of a refused append must reach the shard as a conflict. */
         boolean follows(Append earlier) {
-            return step == null || earlier.step == null || step.expected() == earlier.step.next();
+            return step == null
+                    || earlier.step == null
+                    || (step.epoch() == earlier.step.epoch() && step.expected() == earlier.step.next());
         }
     }
 
@@ -317,7 +320,9 @@ public final class AppendLanes implements AdapterAppender.Listener {
         private @Nullable SequenceStep joinedStep() {
             Step first = batch.getFirst().step;
             Step last = batch.getLast().step;
-            return first == null || last == null ? null : new SequenceStep(producer, first.expected, last.next);
+            return first == null || last == null
+                    ? null
+                    : new SequenceStep(producer, first.epoch, first.expected, last.next);
         }
 
         /** Joins only as many appends as the rate limits admit now, but at least one. */

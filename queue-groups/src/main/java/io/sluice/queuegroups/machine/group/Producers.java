@@ -88,7 +88,11 @@ final class Producers implements IdleProducers {
     String conflict(SequenceStep step, long origin) {
         Producer producer = byName.get(step.producer());
         ClientKey owner = producer == null ? null : producer.owner();
-        if (producer == null || owner == null || owner.origin() != origin || producer.hasOpenOutcomes()) {
+        if (producer == null
+                || owner == null
+                || owner.origin() != origin
+                || producer.epoch() != step.epoch()
+                || producer.hasOpenOutcomes()) {
             return "producer " + step.producer() + " is not open for this client: open it again";
         }
         return producer.lastSequence() == step.expected()

@@ -247,7 +247,10 @@ public final class QueueSurveyor {
                         policy == null ? own : policy.over(own))
                 .succeeding(current, group.context().shard())
                 .withCreatedSinceFormat4(current.createdSinceFormat4());
-        long expiring = expiringUnder(next, queue, storedCount, arriving.messages());
+        long skipped = QueueSurvey.shortensSubscriptionTtl(current.options(), next.options())
+                ? queue.skippedBy(nowMs + QueueSurvey.SOON_MS, next.options())
+                : 0;
+        long expiring = skipped + expiringUnder(next, queue, storedCount, arriving.messages());
         long idleMs = policy == null || !LocalQueueIds.isLocal(current.queueId()) ? 0 : policy.idleMs();
         long formerIdleMs = queues.policies().idleMs(current.queueId());
         // For comparison: if the queue stayed soft-deleted, no message would arrive in it.
@@ -259,7 +262,9 @@ public final class QueueSurveyor {
         return new QueueSurvey.Excess(
                 Math.max(atOnce, whenDue),
                 expiring,
-                next.ttl().ms(),
+                skipped > 0
+                        ? QueueSurvey.subscriptionTtlMs(next.options())
+                        : next.ttl().ms(),
                 decodeCostLeft >= 0 && whenDue <= Math.max(atOnce, expiring),
                 queue.stats().consumers() == 0 && (formerIdleMs == 0 || idleMs < formerIdleMs) ? idleMs : 0,
                 next.hasDeadLetterExchange());

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
 import io.sluice.queuegroups.machine.queue.topic.TopicSessions;
@@ -13,7 +14,7 @@ import io.sluice.queuegroups.machine.store.Ttl;
  * Counts the <em>overdue</em> messages of a queue for {@link ExpiryHolds}: the stored messages that would have expired
  * if expiry had never been paused. That includes checked-out messages, and expired ones that no tick has removed yet.
  * The count is always 0 for a state queue, whose values never expire, and for a delay queue. It leaves out the
- * messages that subscriptions hold through {@code keepUnacked}.
+ * messages that subscriptions hold through {@code keepUnacked}, unless they have outlived the stream's {@code ttlMs}.
  *
  * <p>In a topic, a message counts once for each message list that has it, and once more while it is unsettled. The
  * messages of soft-deleted subscriptions count too, and so do retained MQTT messages with a TTL of their own.
@@ -53,12 +54,17 @@ public final class OverdueCount {
         long removableCount = queue.removableCount();
         count.overdue = Math.min(count.overdue, removableCount);
         count.expiring = Math.min(count.expiring, removableCount);
+        long skipped = queue.skippedBy(nowMs, queue.definition().options());
+        count.overdue += skipped;
+        // This is an upper limit, since it ignores the time that lockouts give back.
+        count.expiring += count.ttlAfterLockout.pause().isPaused() ? 0 : skipped;
         return count;
     }
 
     /** Returns whether any message of the queue would ever expire. A held one does so after its ack. */
     static boolean canExpire(Queue queue) {
-        return includingHeld(queue, Run.NEVER - 1, 0).overdue > 0;
+        return includingHeld(queue, Run.NEVER - 1, 0).overdue > 0
+                || (QueueSurvey.subscriptionTtlMs(queue.definition().options()) > 0 && queue.storedMessages() > 0);
     }
 
     private static OverdueCount includingHeld(Queue queue, long nowMs, int maxDecodeCost) {

@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
@@ -282,6 +284,15 @@ public interface Queue {
 
     /** Writes the queue's state. The caller writes the definition before it. */
     void write(StateWriter out);
+
+    /** Returns how many messages the durable subscriptions of a stream would skip by then under these options. */
+    default long skippedBy(long timeMs, QueueOptions options) {
+        long ttlMs = QueueSurvey.subscriptionTtlMs(options);
+        NamedSubscriptions named = namedSubscriptions();
+        return ttlMs == 0 || named == null
+                ? 0
+                : named.topicSubscriptions().floors().countHeldBy(timeMs - ttlMs);
+    }
 
     /** Returns how many messages can expire at most, since no subscription holds them through {@code keepUnacked}. */
     default long removableCount() {

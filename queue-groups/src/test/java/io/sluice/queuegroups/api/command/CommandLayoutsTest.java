@@ -325,7 +325,7 @@ class CommandLayoutsTest {
         List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, 1));
         Stamp stamp = new Stamp(4, 5, 6, true);
         eachPayloadReadsWhatItWrites(new PublishCommand(
-                1, 2, true, section, List.of(), bytes(9), null, stamp, 0, null, new SequenceStep("p", 7, 8)));
+                1, 2, true, section, List.of(), bytes(9), null, stamp, 0, null, new SequenceStep("p", 9, 7, 8)));
     }
 
     @ParameterizedTest

@@ -133,7 +133,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         return switch (rule.check()) {
             case NONE, FIXED, COUNTED, EFFECT, MARKERS, MATCH, USAGE -> false;
             case EXPIRY, MESSAGE_SIZE, TIMESTAMPS, BROKER -> false;
-            case AGE -> QueueSurvey.shortensLife(before, after);
+            case AGE ->
+                isSubscriptionTtl()
+                        ? QueueSurvey.shortensSubscriptionTtl(before, after)
+                        : QueueSurvey.shortensLife(before, after);
             case LENGTH -> tightensLength();
             case ROUTE -> losesDeadLetterRoute();
             case IN_USE ->
@@ -307,8 +310,12 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /** Judges a shorter TTL or maximum age. The age of a message counts from the end of its delay, as the TTL does. */
+    private boolean isSubscriptionTtl() {
+        return option == QueueOption.TTL_MS && after.get(QueueOption.FORM) == GroupForm.STREAM;
+    }
+
     private HarmVerdict age(Use use) {
-        long lifeMs = QueueSurvey.lifeMs(after);
+        long lifeMs = isSubscriptionTtl() ? QueueSurvey.subscriptionTtlMs(after) : QueueSurvey.lifeMs(after);
         long waitedMs = use.load.peak(QueuePast.Point::oldestAgeMs);
         HarmVerdict found =
                 HarmVerdict.of(lifeMs, waitedMs, "a message waited " + waitedMs + " ms within the last hour");

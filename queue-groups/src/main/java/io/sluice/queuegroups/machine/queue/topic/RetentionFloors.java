@@ -88,6 +88,17 @@ public record RetentionFloors(TopicSubscriptions subscriptions, TopicMessageList
                 .sum();
     }
 
+    /** Returns how many messages that the slowest durable subscription needs have entered by that time. */
+    public long countHeldBy(long timeMs) {
+        return lists.readOnly().stream()
+                .filter(list -> list.retains() && list.extras.lowestSubscriptionFloor() < list.ready.end())
+                .mapToLong(list -> Math.max(
+                        0,
+                        countBefore(list, list.ready.positionAt(timeMs + 1))
+                                - countBefore(list, list.extras.lowestSubscriptionFloor())))
+                .sum();
+    }
+
     /** Returns what the slowest reader of each list keeps beyond the retention. Changes nothing. */
     public List<ExcessRetention> ofSlowest(long nowMs) {
         return lists.readOnly().stream()

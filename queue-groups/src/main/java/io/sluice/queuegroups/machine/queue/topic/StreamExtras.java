@@ -29,6 +29,10 @@ public final class StreamExtras {
     private static final int TRANSACTED = 4;
     private static final int HAS_ABORTED = 8;
     private static final int HAS_GROUP_FLOOR = 16;
+    private static final int HAS_TTL_CHECK = 32;
+
+    /** When {@link SubscriptionTtl} looks for expired messages again; 0 for as soon as there is a backlog. */
+    long ttlCheckMs;
 
     private final TopicMessageList messageList;
     private final MessageList ready;
@@ -299,10 +303,14 @@ public final class StreamExtras {
         return (times == null ? 0 : HAS_TIMES)
                 | (transactedFrom == 0 ? 0 : TRANSACTED)
                 | (placed.isNone() ? 0 : HAS_GROUP_FLOOR)
+                | (ttlCheckMs == 0 ? 0 : HAS_TTL_CHECK)
                 | (aborted == null ? 0 : HAS_ABORTED);
     }
 
     void write(StateWriter out) {
+        if (ttlCheckMs != 0) {
+            out.varint(ttlCheckMs);
+        }
         if (transactedFrom != 0) {
             out.varint(transactedFrom);
         }
@@ -322,6 +330,7 @@ public final class StreamExtras {
     }
 
     void read(StateReader in, int flags) {
+        ttlCheckMs = (flags & HAS_TTL_CHECK) == 0 ? 0 : in.varint();
         transactedFrom = (flags & TRANSACTED) == 0 ? 0 : in.varint();
         times = (flags & HAS_TIMES) == 0 ? null : TimeIndex.read(in);
         if (compaction != null) {

@@ -290,6 +290,7 @@ public final class TopicMessageList {
      * now exceeds a limit and {@linkplain ListCapacity#dropsOldest drops its oldest messages}, ticks shrink it.
      */
     public void applyDefinition() {
+        extras.ttlCheckMs = 0;
         extras.updateCompaction();
         extras.updateAckedRange();
         if (!definition().keepsUnacked()) {
