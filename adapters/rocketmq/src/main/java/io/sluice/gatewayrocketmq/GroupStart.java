@@ -33,6 +33,7 @@ final class GroupStart {
     private final RocketLink link;
     private final Topics topics;
     private final ClientSettings settings;
+    private final String group;
     private final GroupChannel channel;
     private final HeapCharge heap;
 
@@ -45,10 +46,11 @@ final class GroupStart {
     /** Only a push consumer's heartbeat has its setting. A pull consumer always names the end. */
     private boolean isPush;
 
-    GroupStart(RocketLink link, Topics topics, ClientSettings settings, GroupChannel channel) {
+    GroupStart(RocketLink link, Topics topics, ClientSettings settings, String group, GroupChannel channel) {
         this.link = link;
         this.topics = topics;
         this.settings = settings;
+        this.group = group;
         this.channel = channel;
         this.heap = link.core.heap().part(0);
     }
@@ -90,23 +92,43 @@ final class GroupStart {
     private Future<Boolean> placeAtEnd(String name) {
         Topic topic = topics.streamOf(Topics.queueOf(name));
         if (topic == null) {
-            // All its messages will be newer than the subscription.
-            return Future.succeededFuture(true);
+            // All its messages will be newer than the subscription, and later connections must know that too.
+            return link.loop
+                    .within(PLACE_WAIT_MS, channel.await(Topics.queueOf(name)))
+                    .map(true)
+                    .otherwise(true);
         }
         Future<Void> stored = channel.offset(topic.queue(), /* partition= */ 0, PLACE_WAIT_MS)
-                .compose(progress -> progress.hasRead()
+                .compose(progress -> progress.hasStarted()
                         ? Future.succeededFuture()
                         : link.loop
                                 .within(PLACE_WAIT_MS, Offsets.findAll(link, topic))
-                                .compose(ends -> channel.start(topic.queue(), offsets(topic, ends), PLACE_WAIT_MS)));
+                                .compose(ends -> commitEnds(topic, ends)));
         return link.loop.within(PLACE_WAIT_MS, stored).map(true).otherwise(false);
     }
 
-    private List<CommittedOffset> offsets(Topic topic, List<OffsetInfo> ends) {
-        return IntStream.range(0, ends.size())
+    private Future<Void> commitEnds(Topic topic, List<OffsetInfo> ends) {
+        List<CommittedOffset> offsets = IntStream.range(0, ends.size())
                 .mapToObj(partition -> Offsets.committed(
                         link, topic, partition, ends.get(partition).stableOffset() - 1))
                 .toList();
+        return channel.start(topic.queue(), offsets, PLACE_WAIT_MS)
+                .onSuccess(isCommitted -> {
+                    if (isCommitted) {
+                        reportSkipped(topic, "", ends);
+                    }
+                })
+                .mapEmpty();
+    }
+
+    /** @param part is empty, or names the part of the topic that the ends belong to */
+    private void reportSkipped(Topic topic, String part, List<OffsetInfo> ends) {
+        long count = ends.stream()
+                .mapToLong(end -> Math.max(0, end.stableOffset() - end.firstOffset()))
+                .sum();
+        if (count > 0) {
+            link.loop.reportSkipped(topic.tenant().name(), group, count, part + topic.home() + "/" + topic.queue());
+        }
     }
 
     /** Completes when the latest heartbeat has had its effect on the group's offsets in the topic. */
@@ -118,9 +140,9 @@ final class GroupStart {
     /**
      * Returns the offset for a partition that has none, or nothing if the client is to decide.
      *
-     * @param hasRead whether the group has an offset in another partition of the topic
+     * @param hasStarted whether the group is older than the topic, or has an offset in another partition of it
      */
-    Future<OptionalLong> in(Topic topic, int partition, boolean hasRead) {
+    Future<OptionalLong> in(Topic topic, int partition, boolean hasStarted) {
         if (!topics.followsDefaults()) {
             return ofOlderTenant(topic, partition);
         }
@@ -129,9 +151,14 @@ final class GroupStart {
             return Future.succeededFuture(OptionalLong.empty());
         }
         Future<Boolean> placing = placed.get(topic.name());
-        // Such a partition is newer than the group, so none of its messages may be skipped.
-        boolean isNewer = isRetry || hasRead || (placing != null && Boolean.TRUE.equals(placing.result()));
+        // Such a partition may be newer than the group, so none of its messages may be skipped.
+        boolean isNewer = isRetry || hasStarted || (placing != null && Boolean.TRUE.equals(placing.result()));
         if (isPush && !isNewer) {
+            if (startsAtEnd) {
+                // The heartbeat has not placed the group, so the client will look for the end by itself.
+                Offsets.find(link, topic, partition, StreamReader.NO_TIME)
+                        .onSuccess(end -> reportSkipped(topic, "queue " + partition + " of ", List.of(end)));
+            }
             return Future.succeededFuture(OptionalLong.empty());
         }
         return Offsets.find(link, topic, partition, /* timeMs= */ 0)

@@ -85,7 +85,7 @@ final class Groups {
                 channel,
                 new HashMap<>(2),
                 link.core.heap().part(GROUP_HEAP_BYTES),
-                new GroupStart(link, topics, settings, channel));
+                new GroupStart(link, topics, settings, group, channel));
         uses.put(group, use);
         return use;
     }

@@ -79,7 +79,7 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
                     }
                     return topic == null
                             ? Future.succeededFuture(OptionalLong.of(0))
-                            : start.in(topic, partition, progress.hasRead());
+                            : start.in(topic, partition, progress.hasStarted());
                 });
         return link.loop
                 .within(QUERY_WAIT_MS, offset)

@@ -8,6 +8,7 @@ import io.sluice.gateway.spi.session.BodyDecompressor;
 import io.sluice.gateway.spi.session.QueueChangeScheduler;
 import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -43,6 +44,20 @@ final class RocketLoop implements LoopProtocol {
                 tenant,
                 client,
                 texts.admits(tenant, text) ? text : "RocketMQ clients were refused for further reasons.");
+    }
+
+    /** Leaves an event for a new consumer group that begins after existing messages. @param where names their topic */
+    void reportSkipped(String tenant, String group, long count, String where) {
+        String remedy = ", because consumeFromWhere is CONSUME_FROM_LAST_OFFSET, the default. To read them, stop the"
+                + " consumers and run `sluice consumer-group reset` with `--to earliest`. Set CONSUME_FROM_FIRST_OFFSET"
+                + " in programs that send before their consumers first start.";
+        String text = "The new RocketMQ consumer group " + group + " has skipped " + count
+                + (count == 1 ? " message in " : " messages in ") + where + remedy;
+        if (texts.admits("skips of " + tenant, text)) {
+            services.reportRefusal(tenant, ConsumerGroupEntries.ROCKETMQ_PREFIX + group, text);
+        } else {
+            services.reportRefusal(tenant, "RocketMQ", "Further new consumer groups have skipped messages" + remedy);
+        }
     }
 
     long nowMs() {

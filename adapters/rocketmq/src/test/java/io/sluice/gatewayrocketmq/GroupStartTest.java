@@ -3,11 +3,13 @@ package io.sluice.gatewayrocketmq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,79 @@ class GroupStartTest {
                 .containsOnly("0");
         assertThat(offset(join(2, PUSH, "LAST_OFFSET", "t"), "queueId=2")).isEqualTo("0");
         assertThat(offset(join(1, PULL, "LAST_OFFSET", "t"), "queueId=2")).isEqualTo("0");
+    }
+
+    @Test
+    void aLaterConnectionSkipsNothingInATopicThatWasMissingAtTheGroupsStart() {
+        join(0, PUSH, "LAST_OFFSET", "later").socket.close();
+        // A group that has not started in any topic expires sooner.
+        for (int second = 0; second < 700; second++) {
+            rig.node.passEverywhere(1_000);
+        }
+        RocketRig.Client lateProducer = rig.connect(1);
+        lateProducer.send("new", "topic=later");
+        lateProducer.send("new", "topic=later", "queueId=1");
+        rig.coordinator = "2";
+
+        RocketRig.Client second = join(2, PUSH, "LAST_OFFSET", "later");
+        assertThat(offset(second, "topic=later")).isEqualTo("0");
+        second.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "topic=later", "commitOffset=1");
+        RocketRig.Client third = join(1, PUSH, "LAST_OFFSET", "later");
+        assertThat(List.of(offset(third, "topic=later"), offset(third, "topic=later", "queueId=1")))
+                .containsExactly("1", "0");
+        assertThat(rig.events()).doesNotContain("skipped");
+    }
+
+    @Test
+    void aGroupAwaitsALimitedNumberOfTopics() {
+        join(
+                0,
+                PUSH,
+                "LAST_OFFSET",
+                IntStream.range(0, 1_000).mapToObj(i -> "w" + i).toArray(String[]::new));
+        producer.send("new", "topic=w0");
+        producer.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "topic=w0", "commitOffset=1");
+        join(1, PUSH, "LAST_OFFSET", "instead");
+        assertThat(rig.events()).doesNotContain("missing topics");
+
+        join(2, PUSH, "LAST_OFFSET", "further");
+        assertThat(rig.events()).contains("more than 1000 missing topics");
+    }
+
+    @Test
+    void aGroupWithAnOffsetInOnePartitionSkipsNothingInTheOthers() {
+        producer.send("old");
+        producer.send("old", "queueId=1");
+        rig.nowMs += 120_000;
+        producer.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "commitOffset=1");
+
+        assertThat(offset(join(0, PULL, "LAST_OFFSET", "t"), "queueId=1")).isEqualTo("0");
+        assertThat(offset(join(2, PUSH, "LAST_OFFSET", "t"), "queueId=1")).isEqualTo("0");
+    }
+
+    @Test
+    void theTenantIsToldOnceWhatANewGroupHasSkipped() {
+        producer.send("old", "topic=other");
+        producer.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "topic=other", "commitOffset=0");
+        rig.node.admin.makeQueue(FakeTenants.SIGNING_GROUP + "/empty", Map.of("form", "stream"));
+        List.of(0, 0, 1).forEach(partition -> producer.send("old", "queueId=" + partition));
+        join(0, PUSH, "LAST_OFFSET", "t", "other", "empty");
+        producer.send("new");
+        join(2, PUSH, "LAST_OFFSET", "t");
+
+        assertThat(rig.events())
+                .containsOnlyOnce("skipped")
+                .contains("group g has skipped 3 messages in " + RocketRig.STREAM)
+                .contains("consumer-group reset", "CONSUME_FROM_FIRST_OFFSET");
+    }
+
+    @Test
+    void theTenantIsAlsoToldIfTheClientLooksForTheEnd() {
+        producer.send("old");
+
+        assertThat(offset(join(0, PUSH, "LAST_OFFSET"))).isEqualTo(CLIENT_DECIDES);
+        rig.node.passEverywhere(50);
+        assertThat(rig.events()).contains("group g has skipped 1 message in queue 0 of " + RocketRig.STREAM);
     }
 
     @Test

@@ -54,11 +54,13 @@ class OfflineConsumerGroupsTest extends DividedQueueRig {
         }
     }
 
-    /** Stores a consumer group with one member, and these offsets by partition. */
+    /** Stores a consumer group with members of both protocols, and these offsets by partition. */
     private void commit(long topicId, long... offsets) {
         Map<String, String> entries = new HashMap<>();
         entries.put(ConsumerGroupEntries.HEAD, new Head(4, 1, "consumer").value());
         entries.put(StoredConsumerGroup.memberName("a"), "member");
+        entries.put("r:client", "member of RocketMQ");
+        entries.put("l:t:0", "member with a lock");
         for (int partition = 0; partition < offsets.length; partition++) {
             CommittedOffset offset = new CommittedOffset("t", partition, topicId, offsets[partition], -1, 0, 1, "note");
             entries.put(offset.name(), offset.value());
@@ -161,7 +163,8 @@ class OfflineConsumerGroupsTest extends DividedQueueRig {
         commit(TOPIC_ID, 9);
         assertThat(offline().removeMembers()).isTrue();
         assertThat(stored(group.home()).head()).isEqualTo(new Head(4, 0, "consumer"));
-        assertThat(stored(group.home()).entries()).doesNotContainKey(StoredConsumerGroup.memberName("a"));
+        assertThat(stored(group.home()).entries())
+                .doesNotContainKeys(StoredConsumerGroup.memberName("a"), "r:client", "l:t:0");
         assertThat(offsets()).containsExactly(9L);
     }
 }

@@ -141,6 +141,26 @@ class OffsetResetTest {
     }
 
     @Test
+    void theMembersOfRocketMqAreRemovedWithTheirLocks() {
+        load(1);
+        write(Map.of("r:client", "{}", "l:t:0", "client"));
+        release(-1);
+        group.pass(60_000);
+
+        assertThat(reset(0, 2L)).isEmpty();
+        assertThat(claim()).doesNotContainKeys("r:client", "l:t:0");
+    }
+
+    @Test
+    void aLockOutlastsTheResetOfAGroupWithoutMembers() {
+        load(0);
+        write(Map.of("l:t:0", "client"));
+
+        assertThat(reset(0, 2L)).isEmpty();
+        assertThat(claim()).containsKey("l:t:0");
+    }
+
+    @Test
     void aStagedOffsetPreventsEveryResetThatIncludesItsPartition() {
         load(0);
         write(offset(0, 9));

@@ -25,7 +25,7 @@ record GroupCall(long tenantId, String home, String group, String host, Kind kin
     static final String NAME = "name";
     static final String VALUE = "value";
     static final String OFFSETS = "offsets";
-    static final String HAS_READ = "hasRead";
+    static final String HAS_STARTED = "hasStarted";
 
     /** Each constant names its details, and then the fields of its response. */
     enum Kind {
@@ -45,15 +45,17 @@ record GroupCall(long tenantId, String home, String group, String host, Kind kin
         /** The entries as {@code offsets}; none. */
         COMMIT,
         /**
-         * The entry's {@code name}; its {@code value}, if it exists, and as {@code hasRead} whether the group has an
-         * offset in any partition of that stream.
+         * The entry's {@code name}; its {@code value}, if it exists, and as {@code hasStarted} whether the group awaits
+         * that stream or has an offset in any of its partitions.
          */
         OFFSET,
         /**
-         * The stream as {@code name}, and the entries as {@code offsets}; none. It commits them unless the group has
-         * an offset in that stream. From format version 7 on.
+         * The stream as {@code name}, and the entries as {@code offsets}; as {@code value}, whether the group has them
+         * now. It commits them unless the group has started in that stream. From format version 7 on.
          */
         START,
+        /** A missing stream as {@code name}; none. A later {@link #START} has no effect. From format version 7 on. */
+        AWAIT,
         /** {@code client}, and the partitions as {@code names}; the granted {@code names}. */
         LOCK,
         /** As for {@link #LOCK}; none. */

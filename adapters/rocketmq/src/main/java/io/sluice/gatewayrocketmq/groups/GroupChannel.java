@@ -71,9 +71,9 @@ public final class GroupChannel {
     /**
      * What a group has stored for one partition.
      *
-     * @param hasRead whether it has an offset in any partition of the stream
+     * @param hasStarted whether it awaits the stream, or has an offset in any of its partitions
      */
-    public record Progress(@Nullable CommittedOffset offset, boolean hasRead) {}
+    public record Progress(@Nullable CommittedOffset offset, boolean hasStarted) {}
 
     private record Waiting(GroupCall call, long endMs, Promise<JsonObject> response) {}
 
@@ -138,15 +138,21 @@ public final class GroupChannel {
             String value = found.getString(GroupCall.VALUE);
             return new Progress(
                     value == null ? null : CommittedOffset.of(name, value),
-                    found.getBoolean(GroupCall.HAS_READ, false));
+                    found.getBoolean(GroupCall.HAS_STARTED, false));
         });
     }
 
-    /** Commits the offsets of one stream, unless the group has any offset in it. */
-    public Future<Void> start(String queue, List<CommittedOffset> offsets, int waitMs) {
+    /** Commits the offsets of one stream, unless the group has started in it. Completes with whether it has them. */
+    public Future<Boolean> start(String queue, List<CommittedOffset> offsets, int waitMs) {
         JsonObject entries = new JsonObject();
         offsets.forEach(offset -> entries.put(offset.name(), offset.value()));
         return ask(Kind.START, JsonObject.of(GroupCall.NAME, queue, GroupCall.OFFSETS, entries), waitMs)
+                .map(response -> response.getBoolean(GroupCall.VALUE));
+    }
+
+    /** Stores that the group is older than a stream which does not exist yet. */
+    public Future<Void> await(String queue) {
+        return ask(Kind.AWAIT, JsonObject.of(GroupCall.NAME, queue), PATIENCE_MS)
                 .mapEmpty();
     }
 

@@ -16,6 +16,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,10 +46,12 @@ final class LoadedGroup {
     static final int LOCK_LEASE_MS = 60_000;
 
     /** Followed by the client id. The value is a JSON object with the member's connection and SQL filters. */
-    private static final String MEMBER_PREFIX = "r:";
+    private static final String MEMBER_PREFIX = StoredConsumerGroup.ROCKETMQ_MEMBER_PREFIX;
 
-    /** Followed by the stream, a colon and the partition. The value is the client id. */
-    private static final String LOCK_PREFIX = "l:";
+    private static final String LOCK_PREFIX = StoredConsumerGroup.ROCKETMQ_LOCK_PREFIX;
+
+    /** Keeps topics that are never created from taking the room of members. */
+    private static final int MAX_AWAITED_TOPICS = 1_000;
 
     private static final int LINGER_MS = 10_000;
     private static final int PRUNE_EVERY_MS = 60_000;
@@ -145,10 +148,8 @@ final class LoadedGroup {
             case FILTER -> Future.succeededFuture(filter(in.getString(GroupCall.NAME), in.getLong(GroupCall.VERSION)));
             case COMMIT -> commit(in.getJsonObject(GroupCall.OFFSETS));
             case OFFSET -> offset(in.getString(GroupCall.NAME));
-            case START ->
-                hasRead(in.getString(GroupCall.NAME))
-                        ? write(Map.of(), new JsonObject())
-                        : commit(in.getJsonObject(GroupCall.OFFSETS));
+            case START -> start(in.getString(GroupCall.NAME), in.getJsonObject(GroupCall.OFFSETS));
+            case AWAIT -> await(in.getString(GroupCall.NAME));
             case LOCK -> lock(client, GroupCall.names(in));
             case UNLOCK -> unlock(client, GroupCall.names(in));
             case HAS_LOCKS -> write(Map.of(), JsonObject.of(GroupCall.VALUE, !locks.isEmpty()));
@@ -268,20 +269,37 @@ final class LoadedGroup {
                 .subscribe(members.isEmpty() ? List.of() : List.of(queue))
                 .compose(subscribed -> store.barrier())
                 .map(done -> JsonObject.of(
-                        GroupCall.VALUE, store.stored().entries().get(name), GroupCall.HAS_READ, hasRead(queue)));
+                        GroupCall.VALUE, store.stored().entries().get(name), GroupCall.HAS_STARTED, hasStarted(queue)));
     }
 
-    /** Returns whether an offset in the stream, or in a deleted one of its name, is stored or being written. */
-    private boolean hasRead(String queue) {
-        String prefix = ConsumerGroupEntries.OFFSET_PREFIX + queue + ":";
-        String next = store.stored().entries().ceilingKey(prefix);
-        return (next != null && next.startsWith(prefix))
-                || store.pendingNames().anyMatch(name -> name.startsWith(prefix));
+    private boolean hasStarted(String queue) {
+        return store.stored().hasStartedIn(queue, store.pendingNames());
+    }
+
+    /** The response compares the entries, so that a repeated call gets the same one. */
+    private Future<JsonObject> start(String queue, JsonObject offsets) {
+        Future<JsonObject> written = hasStarted(queue) ? write(Map.of(), new JsonObject()) : commit(offsets);
+        return written.map(done -> JsonObject.of(
+                GroupCall.VALUE,
+                store.stored().entries().entrySet().containsAll(offsets.getMap().entrySet())));
+    }
+
+    private Future<JsonObject> await(String queue) {
+        if (hasStarted(queue)) {
+            return write(Map.of(), new JsonObject());
+        } else if (store.stored().awaitedCount() >= MAX_AWAITED_TOPICS) {
+            store.reportOfGroup("has subscribed to more than " + MAX_AWAITED_TOPICS + " missing topics, and may skip"
+                    + " the first messages of further ones. Create topics before their consumers start");
+            return write(Map.of(), new JsonObject());
+        }
+        Map<String, String> change = headChange();
+        change.putAll(StoredConsumerGroup.awaiting(queue));
+        return write(change, new JsonObject());
     }
 
     /** Clients commit all their offsets every five seconds. Those that have not moved are not logged. */
     private Future<JsonObject> commit(JsonObject offsets) {
-        Map<String, String> changes = new HashMap<>();
+        Map<String, String> changes = new LinkedHashMap<>();
         List<CommittedOffset> changed = new ArrayList<>();
         for (String name : offsets.fieldNames()) {
             String value = offsets.getString(name);
@@ -297,6 +315,7 @@ final class LoadedGroup {
         } else if (store.stored().head() == null) {
             changes.putAll(headChange());
         }
+        changed.forEach(offset -> changes.putAll(store.stored().notAwaiting(offset.queue())));
         return retention.commit(changed, () -> write(changes, new JsonObject()));
     }
 
@@ -362,7 +381,8 @@ final class LoadedGroup {
                 .forEach(this::unlock);
         heap.set((long) LEASE_HEAP_BYTES * (members.size() + locks.size()));
         if (members.isEmpty() && locks.isEmpty() && nowMs - lastCallMs >= LINGER_MS && !store.isBusy()) {
-            store.release(store.offsetBytes() > 0 ? GroupSessionState.RETENTION_MS : RETENTION_WITHOUT_OFFSETS_MS);
+            boolean hasStarted = store.offsetBytes() > 0 || store.stored().awaitedCount() > 0;
+            store.release(hasStarted ? GroupSessionState.RETENTION_MS : RETENTION_WITHOUT_OFFSETS_MS);
         }
     }
 }

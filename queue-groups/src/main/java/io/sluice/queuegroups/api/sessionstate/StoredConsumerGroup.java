@@ -27,6 +27,18 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
     /** The limit on the offsets of a consumer group. The rest of its state is for its members. */
     public static final int MAX_OFFSET_BYTES = 2 << 20;
 
+    /** The prefix of a member of a RocketMQ group. Its client id follows it. Only the coordinator reads the value. */
+    public static final String ROCKETMQ_MEMBER_PREFIX = "r:";
+
+    /** The prefix of a RocketMQ lock. The stream, a colon and the partition follow it. The value is a client id. */
+    public static final String ROCKETMQ_LOCK_PREFIX = "l:";
+
+    /**
+     * The prefix of an <em>awaited</em> stream, which did not exist when a RocketMQ group subscribed to it. The group
+     * skips none of its messages. The stream's name follows the prefix. From format version 7 on.
+     */
+    private static final String AWAITED_PREFIX = "w:";
+
     /** The prefix of a staged entry. A producer id, a colon and the name of the offset's entry follow it. */
     private static final String STAGED_PREFIX = "x:";
 
@@ -152,6 +164,34 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
         return entries.containsKey(name) ? Map.of(name, "") : Map.of();
     }
 
+    /**
+     * Returns whether the group awaits the stream, or has an offset in it or in a deleted stream of its name.
+     *
+     * @param pending the entry names in changes that are not applied yet, which count too
+     */
+    public boolean hasStartedIn(String queue, Stream<String> pending) {
+        String offsets = ConsumerGroupEntries.OFFSET_PREFIX + queue + ":";
+        String awaited = AWAITED_PREFIX + queue;
+        return entries.containsKey(awaited)
+                || !entriesWithPrefix(offsets).isEmpty()
+                || pending.anyMatch(name -> name.startsWith(offsets) || name.equals(awaited));
+    }
+
+    public int awaitedCount() {
+        return entriesWithPrefix(AWAITED_PREFIX).size();
+    }
+
+    /** Returns the change that stores an awaited stream. */
+    public static Map<String, String> awaiting(String queue) {
+        return Map.of(AWAITED_PREFIX + queue, "1");
+    }
+
+    /** Returns the change after which the stream is not awaited. It is empty if that is so already. */
+    public Map<String, String> notAwaiting(String queue) {
+        String name = AWAITED_PREFIX + queue;
+        return entries.containsKey(name) ? Map.of(name, "") : Map.of();
+    }
+
     public static boolean isStaged(String name) {
         return name.startsWith(STAGED_PREFIX);
     }
@@ -245,12 +285,19 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
         return change;
     }
 
-    /** Returns the change that removes all members and keeps the generation. It is empty if there are no members. */
+    /**
+     * Returns the change that removes all members and their locks, and keeps the generation. It is empty if there are
+     * no members.
+     */
     public Map<String, String> withoutMembers(String groupId) {
         Head head = head();
-        return head == null || head.memberCount() == 0
-                ? Map.of()
-                : rebalance(groupId, new Head(head.generation(), 0, head.protocolType()), Map.of(), Stream.of());
+        Map<String, String> change = removal(ROCKETMQ_MEMBER_PREFIX, Stream.of());
+        if (head == null || (head.memberCount() == 0 && change.isEmpty())) {
+            return Map.of();
+        }
+        change.putAll(removal(ROCKETMQ_LOCK_PREFIX, Stream.of()));
+        change.putAll(rebalance(groupId, new Head(head.generation(), 0, head.protocolType()), Map.of(), Stream.of()));
+        return change;
     }
 
     /**
@@ -260,6 +307,7 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
     public Map<String, String> deletion(Stream<String> pending) {
         Map<String, String> change = removal(ConsumerGroupEntries.OFFSET_PREFIX, pending);
         change.putAll(removal(SUBSCRIPTION_PREFIX, Stream.of()));
+        change.putAll(removal(AWAITED_PREFIX, Stream.of()));
         change.put(ConsumerGroupEntries.HEAD, "");
         return change;
     }
