@@ -2,6 +2,8 @@ package io.sluice.queuegroups.machine.store;
 
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -74,7 +76,15 @@ public final class PositionRanges {
         return count - below;
     }
 
-    void removeBefore(long position) {
+    /** Removes the shortest range, or the lowest of several such. The set must not be empty. */
+    public void removeShortest() {
+        Map.Entry<Long, Long> shortest = Collections.min(
+                endByStart.entrySet(), Comparator.comparingLong(each -> each.getValue() - each.getKey()));
+        count -= shortest.getValue() - shortest.getKey();
+        endByStart.remove(shortest.getKey());
+    }
+
+    public void removeBefore(long position) {
         while (!isEmpty() && endByStart.firstKey() < position) {
             Map.Entry<Long, Long> first = endByStart.pollFirstEntry();
             count -= Math.min(position, first.getValue()) - first.getKey();

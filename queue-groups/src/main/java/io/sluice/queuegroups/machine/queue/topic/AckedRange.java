@@ -11,8 +11,10 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.ListEdits;
 import io.sluice.queuegroups.machine.store.MessageList;
+import io.sluice.queuegroups.machine.store.PositionRanges;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunFinder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,64 +23,67 @@ import org.jspecify.annotations.Nullable;
  * The <em>evictable</em> messages of a stream with {@code evictAcked}: those that a durable subscription has passed,
  * and that no {@linkplain RetentionFloors floor} keeps (ADR 0310).
  *
- * <p>Being before the floors is not enough. Nobody has acked the messages of a stream without subscriptions, or those
- * before the start of its first subscription. So this class follows the floors of the subscriptions.
+ * <p>Being before the floors is not enough, because the lowest floor also rises when a subscription ends. So this
+ * class records the positions that a floor has risen past.
  *
- * <p><em>Invariants:</em> no subscription has a floor before {@link #from}. So the floors that are set while a snapshot
- * is read change nothing.
+ * <p><em>Invariants:</em> a floor that appears, falls or disappears changes nothing here. So neither do the floors that
+ * are set while a snapshot is read.
  */
 public final class AckedRange {
-    static final int HEAP_BYTES = 40;
+    /** Beyond this number of ranges, the shortest is forgotten. Its messages then stay, as if nobody had acked them. */
+    private static final int MAX_RANGES = 16;
 
-    /** The value of {@link #closedAt} while a subscription has a floor. */
-    private static final long OPEN = RetentionFloors.NONE;
+    private static final int HEAP_BYTES = 24;
 
     private final TopicMessageList list;
     private final MessageList ready;
 
-    /** The lowest position at which a subscription has been. */
-    private long from;
+    /** The positions that at least one subscription has passed. Those of removed messages may be missing. */
+    private PositionRanges passed = new PositionRanges();
 
-    /** Where the last subscription was when it ended, or {@link #OPEN}. */
-    private long closedAt;
-
-    /** @param hasFloors whether the stream has subscriptions already; all messages before them then count as acked */
-    AckedRange(TopicMessageList list, boolean hasFloors) {
+    /** @param ackedEnd all messages before this position count as acked */
+    AckedRange(TopicMessageList list, long ackedEnd) {
         this.list = list;
         this.ready = list.ready;
-        this.closedAt = hasFloors ? OPEN : 0;
+        pass(0, ackedEnd);
     }
 
     static boolean isEnabled(QueueDefinition queue) {
         return queue.options().get(QueueOption.EVICT_ACKED) && queue.keepsUnacked() && !queue.compacts();
     }
 
-    /** Notes a subscription's floor. If messages without a subscription precede it, the range starts again. */
-    void reach(long floor) {
-        from = floor > closedAt ? floor : Math.min(from, floor);
-        closedAt = OPEN;
+    /** Records that the floor of a subscription has risen from one position to another. */
+    void pass(long from, long to) {
+        long start = Math.max(from, ready.headPosition());
+        if (start >= to) {
+            return;
+        }
+        passed.removeBefore(ready.headPosition());
+        if (passed.rangeCount() >= MAX_RANGES && !passed.touches(start, to)) {
+            passed.removeShortest();
+        }
+        passed.add(start, to);
     }
 
-    /** Notes the floor of the last subscription, which ends. */
-    void close(long floor) {
-        closedAt = floor;
-    }
-
-    private long start() {
-        return Math.max(from, ready.headPosition());
-    }
-
-    /** Returns whether messages that nobody has acked precede the range, so that an eviction leaves a gap. */
-    private boolean followsUnacked() {
-        Run first = from <= ready.headPosition() ? null : ready.first();
-        return first != null && first.position() < from;
-    }
-
-    /** No gap may end the stream, since readers wait for its last message. */
+    /** Returns the position from which on nothing is evictable. No gap may end the stream, since readers wait there. */
     private long end() {
-        long end = Math.min(
-                Math.min(closedAt, list.extras.lowestFloor()), ready.stable().end());
-        return followsUnacked() ? Math.min(end, ready.end() - 1) : end;
+        long end = Math.min(list.extras.lowestFloor(), ready.stable().end());
+        Run first = end < ready.end() ? null : ready.first();
+        return first != null && passed.firstMissingFrom(first.position()) < end ? end - 1 : end;
+    }
+
+    /** Consecutive positions whose messages are all evictable. The end is exclusive. */
+    private record Span(long start, long end) {}
+
+    private List<Span> spansBefore(long end) {
+        List<Span> spans = new ArrayList<>();
+        long start = passed.firstFrom(ready.headPosition());
+        while (start < end) {
+            long missing = passed.firstMissingFrom(start);
+            spans.add(new Span(start, Math.min(missing, end)));
+            start = passed.firstFrom(missing);
+        }
+        return spans;
     }
 
     /** Returns the evictable runs, oldest first. It reads them lazily, and changes nothing. */
@@ -86,70 +91,93 @@ public final class AckedRange {
         return runsBefore(end());
     }
 
+    /** Uses no {@code flatMap}, because the iterator of such a stream would read a whole span at once. */
     private Stream<Run> runsBefore(long end) {
         RunFinder finder = new RunFinder(ready);
         return Stream.iterate(
-                partFrom(finder, start(), end), run -> run != null, run -> partFrom(finder, run.endPosition(), end));
+                partFrom(finder, ready.headPosition(), end),
+                run -> run != null,
+                run -> partFrom(finder, run.endPosition(), end));
     }
 
-    private static @Nullable Run partFrom(RunFinder finder, long start, long end) {
-        Run run = start < end ? finder.at(start) : null;
-        if (run == null || run.position() >= end) {
-            return null;
+    /** Returns the first part of a run between the two positions that a subscription has passed, or null. */
+    private @Nullable Run partFrom(RunFinder finder, long from, long end) {
+        long start = passed.firstFrom(from);
+        while (start < end) {
+            Run run = finder.at(start);
+            if (run == null) {
+                return null;
+            }
+            if (run.position() <= start) {
+                long partEnd = Math.min(Math.min(end, run.endPosition()), passed.firstMissingFrom(start));
+                return run.part((int) (start - run.position()), (int) (partEnd - start));
+            }
+            start = passed.firstFrom(run.position());
         }
-        long first = Math.max(start, run.position());
-        return run.part((int) (first - run.position()), (int) (Math.min(end, run.endPosition()) - first));
+        return null;
     }
 
     /** Estimates the size of the evictable messages. Changes nothing. */
     public EvictableBytes bytes() {
         long end = end();
-        Run oldest = partFrom(new RunFinder(ready), start(), end);
+        Run oldest = partFrom(new RunFinder(ready), ready.headPosition(), end);
         if (oldest == null) {
             return EvictableBytes.NONE;
         }
-        long bytes = ready.decodedBytesFrom(start()) - ready.decodedBytesFrom(end);
+        long bytes = spansBefore(end).stream()
+                .mapToLong(span -> ready.decodedBytesFrom(span.start()) - ready.decodedBytesFrom(span.end()))
+                .sum();
         return new EvictableBytes(Math.max(oldest.bytes(), bytes), MessageList.enteredMs(oldest));
     }
 
     /**
      * Removes the evictable messages before the offset, up to {@link EvictAckedCommand#MAX_RUNS} runs.
      *
-     * @return the end of the gap that this leaves, or 0 if it leaves none
+     * @return the end of the last gap that this leaves, or 0 if it leaves none
      */
     long evictBefore(long offset) {
-        long start = start();
         long end = runsBefore(Math.min(offset, end()))
                 .limit(EvictAckedCommand.MAX_RUNS)
                 .mapToLong(Run::endPosition)
                 .max()
-                .orElse(start);
-        if (end > start && followsUnacked()) {
-            DropCommand.Step noRound = new DropCommand.Step(0, 0, 0);
-            DropCommand drop = new DropCommand(/* queueId= */ 0, noRound, start, end, List.of(), null);
-            ListEdits.remove(ready, drop, list.cursors.apply(list));
-            return end;
+                .orElse(0);
+        long gapEnd = 0;
+        for (Span span : spansBefore(end)) {
+            Run first = ready.first();
+            if (first != null && first.position() < span.start()) {
+                DropCommand.Step noRound = new DropCommand.Step(0, 0, 0);
+                DropCommand drop = new DropCommand(/* queueId= */ 0, noRound, span.start(), span.end(), List.of(), null);
+                ListEdits.remove(ready, drop, list.cursors.apply(list));
+                gapEnd = span.end();
+            } else {
+                dropBefore(span.end());
+            }
         }
-        for (Run first = ready.first(); end > start && first != null && first.position() < end; first = ready.first()) {
+        passed.removeBefore(end);
+        return gapEnd;
+    }
+
+    private void dropBefore(long end) {
+        for (Run first = ready.first(); first != null && first.position() < end; first = ready.first()) {
             int count = (int) Math.min(first.count(), end - first.position());
             list.totals.countDropped(ready.drop(count), DropReason.OVERFLOW);
         }
-        return 0;
+    }
+
+    long heapBytes() {
+        return HEAP_BYTES + passed.heapBytes();
     }
 
     void verify() {
-        long floor = list.extras.lowestSubscriptionFloor();
-        Check.that(from <= floor, "a subscription is before the acked range");
-        Check.that((closedAt == OPEN) == (floor != RetentionFloors.NONE), "the acked range has missed a subscription");
+        Check.that(passed.rangeCount() <= MAX_RANGES, "a stream has too many acked ranges");
+        Check.that(passed.firstFrom(ready.end()) == Long.MAX_VALUE, "a future message counts as acked");
     }
 
     void write(StateWriter out) {
-        out.varint(from);
-        out.i64(closedAt);
+        passed.write(out);
     }
 
     void read(StateReader in) {
-        from = in.varint();
-        closedAt = in.i64();
+        passed = PositionRanges.read(in);
     }
 }

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  *
  * <p><em>Invariants:</em> between two commands, every floor is exact; otherwise a replica that has read a snapshot
  * would remove other messages. Within a command, a floor may be too low, but never too high while messages are removed.
+ * It never rises past a message that its subscription still needs, since the {@link AckedRange} records each rise.
  *
  * @param due receives the time at which a list needs a tick, whenever its lowest floor changes
  */

@@ -92,13 +92,11 @@ public final class StreamExtras {
         if (floors == null) {
             return;
         }
-        long before = floors.nextMs();
+        long before = floors.dueMs(subscriptionId);
         floors.set(subscriptionId, position);
         floors = floors.size() == 0 ? null : floors;
-        if (acked != null && floors == null) {
-            acked.close(before);
-        } else if (acked != null && position != RetentionFloors.NONE) {
-            acked.reach(position);
+        if (acked != null && before < position && position != RetentionFloors.NONE) {
+            acked.pass(before, position);
         }
     }
 
@@ -107,7 +105,7 @@ public final class StreamExtras {
         if (!messageList.retains() || !AckedRange.isEnabled(messageList.definition())) {
             acked = null;
         } else if (acked == null) {
-            acked = new AckedRange(messageList, floors != null);
+            acked = new AckedRange(messageList, floors == null ? 0 : floors.nextMs());
         }
     }
 
@@ -278,7 +276,7 @@ public final class StreamExtras {
         return (times == null ? 0 : times.heapBytes())
                 + (long) RetentionFloors.HEAP_BYTES * floorCount()
                 + placed.heapBytes()
-                + (acked == null ? 0 : AckedRange.HEAP_BYTES)
+                + (acked == null ? 0 : acked.heapBytes())
                 + (compaction == null ? 0 : Compaction.HEAP_BYTES)
                 + (aborted == null ? 0 : aborted.heapBytes());
     }
