@@ -78,6 +78,8 @@ class AckedEvictionsTest {
             shard.send(new PublishCommand(epoch, ++sequence, false, sections, bytes.nioBuffer())
                     .from(TENANT, GROUP, ORIGIN.pack(), 1));
         }
+        // The seek could overtake publishes that still wait in the leader.
+        shard.awaitIdle();
         shard.send(new SeekCommand(queueId, "s", StartPosition.LATEST).forGroup(TENANT, GROUP));
         shard.awaitIdle();
     }
