@@ -146,7 +146,8 @@ public final class AckedRange {
             Run first = ready.first();
             if (first != null && first.position() < span.start()) {
                 DropCommand.Step noRound = new DropCommand.Step(0, 0, 0);
-                DropCommand drop = new DropCommand(/* queueId= */ 0, noRound, span.start(), span.end(), List.of(), null);
+                DropCommand drop =
+                        new DropCommand(/* queueId= */ 0, noRound, span.start(), span.end(), List.of(), null);
                 ListEdits.remove(ready, drop, list.cursors.apply(list));
                 gapEnd = span.end();
             } else {
