@@ -402,6 +402,11 @@ public final class SluiceClient implements AutoCloseable {
         return next;
     }
 
+    /** Returns whether the server confirmed all these {@link io.sluice.protocol.frame.Features} at the last login. */
+    public boolean hasFeatures(long features) {
+        return session.has(features);
+    }
+
     /** Returns whether the server is delaying this client's publishes or deliveries, for example for a rate limit. */
     public boolean isHeldBack() {
         return session.waitTimer().isHeld() || session.waitTimer().areDeliveriesHeld();

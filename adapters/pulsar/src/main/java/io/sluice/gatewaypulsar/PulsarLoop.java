@@ -35,6 +35,7 @@ final class PulsarLoop implements LoopProtocol {
     final BodyDecompressor bodies = new BodyDecompressor();
     final ScratchBytes<Declined> converted = new ScratchBytes<>(Producer::batchTooLarge);
     final LoopSchemas schemas;
+    final LinkSchemas linkSchemas;
 
     private final RefusalEventLimiter texts;
 
@@ -46,6 +47,7 @@ final class PulsarLoop implements LoopProtocol {
         this.scans = new WatchScans(services, node.directory());
         this.schemas = new LoopSchemas(node, services.timers());
         this.texts = new RefusalEventLimiter(services.timers());
+        this.linkSchemas = new LinkSchemas(this);
     }
 
     @Override
@@ -60,7 +62,7 @@ final class PulsarLoop implements LoopProtocol {
 
     @Override
     public List<LinkAttachments> linkAttachments() {
-        return List.of(new LinkSchemas(this));
+        return List.of(linkSchemas);
     }
 
     /** Leaves an event for a refusal that clients do not show their application. */

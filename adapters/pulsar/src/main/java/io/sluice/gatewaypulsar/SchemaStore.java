@@ -25,6 +25,8 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import it.unimi.dsi.fastutil.longs.LongSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -36,8 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The schemas of a queue group. They are the values of the state queue {@link #QUEUE}, under their versions in
- * hexadecimal. Format 6 has the keys {@code STREAM.VERSION} and {@code STREAM.latest} instead, in which a stream's dots
- * are colons. These layouts are part of the format. <em>Confined to:</em> one event loop.
+ * hexadecimal. A link's copies have the keys {@code link/ID.VERSION}. Format 6 has the keys {@code STREAM.VERSION} and
+ * {@code STREAM.latest} instead, in which a stream's dots are colons. These layouts are part of the format.
+ * <em>Confined to:</em> one event loop.
  */
 record SchemaStore(InternalClient client, String group) {
     static final String QUEUE = PulsarSchemas.QUEUE;
@@ -102,6 +105,15 @@ record SchemaStore(InternalClient client, String group) {
         List<String> keys = client.loop().schemas.hasHistories()
                 ? List.of(version)
                 : List.of(prefixOf(stream) + version, prefixOf(stream) + LATEST);
+        return write(keys, schema);
+    }
+
+    /** Stores a schema that a link copies. */
+    Future<Void> writeOfLink(long linkId, Schema schema) {
+        return write(List.of(prefixOfLink(linkId) + HexFormat.of().formatHex(schema.version())), schema);
+    }
+
+    private Future<Void> write(List<String> keys, Schema schema) {
         return create().compose(queue -> client.loop()
                 .schemas
                 .writes
@@ -139,10 +151,19 @@ record SchemaStore(InternalClient client, String group) {
     }
 
     /** Lists the versions that format 6 has stored for a stream of this name. */
-    Future<List<Long>> versionsOfFormat6(String stream) {
-        List<Long> versions = new ArrayList<>();
+    Future<LongSet> versionsOfFormat6(String stream) {
+        return versionsUnder(prefixOf(stream));
+    }
+
+    /** Lists the versions that a link has copied. The caller may change the set. */
+    Future<LongSet> versionsOfLink(long linkId) {
+        return versionsUnder(prefixOfLink(linkId));
+    }
+
+    private Future<LongSet> versionsUnder(String prefix) {
+        LongSet versions = new LongOpenHashSet();
         Predicate<ByteBuffer> collect = message -> {
-            if (MessageFormat.key(message, message.position()).startsWith(prefixOf(stream))) {
+            if (MessageFormat.key(message, message.position()).startsWith(prefix)) {
                 valueOf(message).ifPresent(schema -> versions.add(schema.id()));
             }
             return false;
@@ -150,6 +171,25 @@ record SchemaStore(InternalClient client, String group) {
         return view() == null
                 ? Future.succeededFuture(versions)
                 : client.run(address(), session -> scan(session, 0, collect)).map(versions);
+    }
+
+    /** Explains a refused write, whose code is the same for the queue's bounds as for the tenant's quotas. */
+    Future<Boolean> isMissingOrFull() {
+        QueueView queue = view();
+        if (queue == null || queue.options().maxBytes() > 0) {
+            return Future.succeededFuture(true);
+        }
+        long bound = queue.options().maxMessages();
+        long[] count = {0};
+        Predicate<ByteBuffer> counting = message -> {
+            count[0]++;
+            return false;
+        };
+        return client.run(address(), session -> scan(session, 0, counting)).map(done -> bound > 0 && count[0] >= bound);
+    }
+
+    static String prefixOfLink(long linkId) {
+        return "link/" + linkId + ".";
     }
 
     private static String prefixOf(String stream) {

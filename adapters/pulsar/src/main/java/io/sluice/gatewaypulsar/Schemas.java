@@ -24,6 +24,9 @@ final class Schemas {
     /** How often a registration begins again because another client has changed the topic. */
     private static final int MAX_CONFLICTS = 20;
 
+    /** For how long a producer that cannot be refused waits for its topic to list its schema. */
+    private static final int LISTING_WAIT_MS = 500;
+
     private final PulsarLink link;
     private final Topics topics;
     private final LoopSchemas shared;
@@ -59,13 +62,17 @@ final class Schemas {
         if (isStrict(history)) {
             registered = admit(name, schema, false, 0);
         } else {
-            Future<?> recorded = store(history, schema)
-                    .compose(stored -> shared.hasHistories()
-                            ? admit(name, schema, false, 0).otherwiseEmpty()
-                            : Future.succeededFuture());
+            Future<?> recorded = store(history, schema).compose(stored -> listBriefly(name, schema));
             registered = schema.needsStorage() ? recorded : Future.succeededFuture();
         }
         return registered.map(schema.version()).recover(cause -> Future.failedFuture(explain(cause)));
+    }
+
+    /** The listing needs the control shard. It continues in the background, and its outcome is ignored. */
+    private Future<?> listBriefly(TopicName name, Schema schema) {
+        Future<Void> listed =
+                shared.hasHistories() ? admit(name, schema, false, 0).otherwiseEmpty() : Future.succeededFuture();
+        return listed.isComplete() ? listed : Future.any(listed, link.loop.after(LISTING_WAIT_MS));
     }
 
     /** Completes when a consumer with this schema may subscribe. */
@@ -106,8 +113,12 @@ final class Schemas {
         } else {
             problem = shared.checks.problem(history.store(), schema, versions, strategy);
         }
-        return problem.compose(found -> judge(name, history, FieldSettings.PRODUCER, found))
-                .compose(accepted -> store(history, schema))
+        Future<Void> judged = problem.compose(found -> judge(name, history, FieldSettings.PRODUCER, found));
+        if (!schema.needsStorage() && !isStrict(history)) {
+            // In format 6, a schema with only a type never became the topic's latest one.
+            return judged.map(true);
+        }
+        return judged.compose(accepted -> store(history, schema))
                 .compose(stored -> history.replace(Stream.concat(versions.stream(), Stream.of(version))
                         .distinct()
                         .toList()));
@@ -206,7 +217,14 @@ final class Schemas {
     private Future<Optional<Schema>> ofMessage(TopicName name, long version) {
         InternalClient client = InternalClient.of(link.loop, link.gateway);
         SchemaStore store = new SchemaStore(client, name.address().group());
-        return store.find(version).map(found -> {
+        Future<Optional<Schema>> lookup = store.find(version)
+                .compose(own -> own.isPresent()
+                        ? Future.succeededFuture(own)
+                        : link.loop
+                                .linkSchemas
+                                .copyEarlier(client.tenantId(), version)
+                                .compose(copied -> copied ? store.find(version) : Future.succeededFuture(own)));
+        return lookup.map(found -> {
             if (found.isEmpty() && link.loop.node.directory().isCaughtUp()) {
                 String reason = "no queue " + SchemaStore.QUEUE + " has the schema "
                         + HexFormat.of().toHexDigits(version)

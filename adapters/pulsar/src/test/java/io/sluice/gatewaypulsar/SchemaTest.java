@@ -10,13 +10,21 @@ import io.sluice.gateway.testkit.FakeQueueAdmin;
 import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.protocol.OriginSection;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.BaseCommand.Type;
 import org.apache.pulsar.common.api.proto.CommandGetSchemaResponse;
@@ -27,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 final class SchemaTest {
     private static final QueueAddress STREAM = QueueAddress.of(PulsarRig.STREAM);
+    private static final String READERS_STORE = "inbox/" + SchemaStore.QUEUE;
     private static final byte[] UNKNOWN = {0x41, 2, 3, 4, 5, 6, 7, 8};
 
     /** Covers the pause after a check, which depends on real time. */
@@ -207,22 +216,118 @@ final class SchemaTest {
     }
 
     @Test
-    void aLinkOfFormat6GetsTheEarlierSchemasOfItsSourceAlone() {
-        rig.node.admin.makeQueue("pulsar/secret", Map.of("form", "stream"));
-        rig.node.admin.makeQueue("inbox/sales", Map.of("form", "stream"));
-        rig.node.tenants.version = 6;
-        outcome(WireClient.producer(each -> fill(each.setTopic("secret").setSchema(), "string")));
+    void aProducerOfFormat6DoesNotWaitForTheControlShard() {
         registerInFormat6("int");
+        rig.node.admin.queueFaults.add(Promise.<Verdict>promise().future());
+
+        assertThat(ask(producer("long"), 1_000).getType()).isEqualTo(Type.PRODUCER_SUCCESS);
+        assertThat(rig.node.admin.queueFaults).isEmpty();
+    }
+
+    @Test
+    void aPlainTypeOfATenantOfFormat6IsReportedButNotTheLatestSchema() {
+        rig.node.tenants.createdFormat = 6;
+        byte[] avro = register("int");
+
+        assertThat(outcome(WireClient.producer(each -> each.setSchema()
+                        .setName("n")
+                        .setType(Schema.Type.String)
+                        .setSchemaData(new byte[0]))))
+                .isEqualTo(Type.PRODUCER_SUCCESS);
+
+        assertThat(get(PulsarRig.TOPIC, new byte[0]).getSchemaVersion()).isEqualTo(avro);
+        assertThat(rig.node.ignoredSettings()).containsExactly("incompatible schema on pulsar/t");
+    }
+
+    /** The rig has one tenant, which is both the owner and the reader. */
+    private LinkView link() {
+        rig.node.admin.makeQueue("inbox/sales", Map.of("form", "stream"));
         LinkView.Course course =
                 new LinkView.Course(STREAM, List.of(), 1, "#", QueueAddress.of("inbox/sales"), 1, false);
-        LinkView link = new LinkView(
+        return new LinkView(
                 1, 0, AdapterRig.ACME, "acme:pulsar/t", AdapterRig.ACME, "acme", 0, LinkView.State.ACTIVE, "", course);
+    }
 
-        Future<Void> copied = rig.loop.linkAttachments().getFirst().copyEarlier(link);
+    private Future<Void> copy(LinkView link, byte[] version) {
+        byte[] metadata = WireClient.metadata(0).setSchemaVersion(version).toByteArray();
+        Message message = Message.of("m").withOrigin(new OriginSection(OriginSection.PULSAR, metadata));
+        Future<Void> copied = rig.loop.linkAttachments().getFirst().copyFor(link, MessageWriter.toBuffer(message));
+        rig.node.passEverywhere(1_000);
+        return copied;
+    }
+
+    private void storeAtReader(String prefix, int count) {
+        for (int n = 0; n < count; n++) {
+            var schema = new io.sluice.gatewaypulsar.wire.Schema(1, ("" + n).getBytes(UTF_8), Map.of());
+            String key = prefix + HexFormat.of().toHexDigits(schema.id());
+            rig.node.publish(
+                    READERS_STORE,
+                    MessageWriter.toBuffer(
+                            Message.of(schema.write("").toBytes()).withKey(key)));
+        }
+    }
+
+    @Test
+    void aLinkContinuesWithAReportIfTheReadersStoreIsFull() {
+        byte[] version = register("int");
+        rig.node.admin.makeQueue(READERS_STORE, Map.of("form", "state", "maxMessages", 1L));
+        storeAtReader("", 1);
+
+        assertThat(copy(link(), version).succeeded()).isTrue();
+        assertThat(rig.node.refusals()).anyMatch(text -> text.contains("without their schema"));
+    }
+
+    @Test
+    void aLinkCopiesALimitedNumberOfSchemas() {
+        setStrategy(SchemaStrategy.ALWAYS_COMPATIBLE);
+        rig.node.admin.makeQueue(READERS_STORE, Map.of("form", "state"));
+        storeAtReader("", 1);
+        storeAtReader("link/1.", 499);
+        LinkView link = link();
+
+        assertThat(copy(link, register("int")).succeeded()).isTrue();
+        assertThat(copy(link, register("long")).succeeded()).isTrue();
+
+        assertThat(rig.node.stats(READERS_STORE).ready()).isEqualTo(501);
+        assertThat(rig.node.refusals()).anyMatch(text -> text.contains("has copied 500 schemas"));
+    }
+
+    @Test
+    void aLinkDoesNotCopyASchemaAgain() {
+        byte[] version = register("int");
+        LinkView link = link();
+        copy(link, version);
+        long writeCount = rig.node.stats(READERS_STORE).accepted();
+        rig.node.passEverywhere(601_000);
+
+        assertThat(copy(link, version).succeeded()).isTrue();
+        assertThat(rig.node.stats(READERS_STORE).accepted())
+                .isEqualTo(writeCount)
+                .isPositive();
+    }
+
+    @Test
+    void aLinkOfFormat6CopiesOnlyAnEarlierSchemaOfItsSourceThatAConsumerNeeds() {
+        rig.node.admin.makeQueue("pulsar/secret", Map.of("form", "stream"));
+        rig.node.tenants.version = 6;
+        byte[] secret = ask(
+                        WireClient.producer(each -> fill(each.setTopic("secret").setSchema(), "string")), CHECK_MS)
+                .getProducerSuccess()
+                .getSchemaVersion();
+        registerInFormat6("long");
+        recreateTopic();
+        byte[] needed = registerInFormat6("int");
+        rig.node.tenants.links = List.of(link());
+
+        List<Future<Boolean>> copies = Stream.of(secret, needed)
+                .map(version -> ((PulsarLoop) rig.loop)
+                        .linkSchemas.copyEarlier(
+                                AdapterRig.ACME, ByteBuffer.wrap(version).getLong()))
+                .toList();
         rig.node.passEverywhere(1_000);
 
-        assertThat(copied.succeeded()).isTrue();
-        assertThat(rig.node.stats("inbox/" + SchemaStore.QUEUE).ready()).isEqualTo(1);
+        assertThat(copies).map(Future::result).containsExactly(false, true);
+        assertThat(rig.node.stats(READERS_STORE).ready()).isEqualTo(1);
     }
 
     @Test

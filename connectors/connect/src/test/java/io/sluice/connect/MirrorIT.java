@@ -53,6 +53,9 @@ final class MirrorIT extends MirrorLossCases {
     @RegisterExtension
     static final SluiceExtension SECOND = SluiceExtension.nodes(1, "--kafka-port=0", "--log-shards", "2");
 
+    @RegisterExtension
+    static final SluiceExtension OLDER = SluiceExtension.nodes(1, "--cluster-hold-format-version", "6");
+
     private static final int LATE = Order.DEFAULT + 1;
 
     /** Compaction spares messages for 10 s, in which the other tests run. */
@@ -135,6 +138,25 @@ final class MirrorIT extends MirrorLossCases {
                         .path("messages"))
                 .hasSize(2);
         assertThat(second.queue("orders").path("labels")).isEmpty();
+    }
+
+    @Test
+    void copiesPulsarsSchemasOnlyOnceTheTargetRunsFormat7() throws Exception {
+        MirrorSite older = MirrorSite.create(OLDER.cluster(), first.tenant(), first.directory());
+        first.stream("orders", "");
+        first.admin("PUT", "/groups/shop/queues/pulsar.schemas", "{\"form\": \"state\"}");
+        first.publish("pulsar.schemas", List.of(Message.of("schema").withKey("4000000000000001")));
+        first.publish("orders", List.of(withSchema(1)));
+        try (ConnectorSet unused = older.mirror(first, ORDERS)) {
+            older.awaitBodies("orders", "m1");
+            assertThat(older.admin("GET", "/queues", "").toString()).doesNotContain("pulsar.schemas");
+
+            OLDER.cluster().node(0).admin("POST", "/v1/version/raise", "");
+
+            eventually(() -> assertThat(older.admin("GET", "/queues", "").path("queues"))
+                    .anyMatch(each -> each.path("queue").asText().equals("shop/pulsar.schemas")
+                            && each.path("depth").asInt() == 1));
+        }
     }
 
     @Test

@@ -9,8 +9,8 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
+import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +36,9 @@ public record LinkHost(
     }
 
     /** Completes when the attachments of all protocols are copied. */
-    Future<?> attach(Function<LinkAttachments, Future<Void>> copy) {
-        return Future.all(attachments.stream().map(copy).toList());
+    Future<?> attach(LinkView link, ByteBuffer messages) {
+        return Future.all(
+                attachments.stream().map(each -> each.copyFor(link, messages)).toList());
     }
 
     /** Reports that the link has skipped this many offsets of its source, which it could not copy. */

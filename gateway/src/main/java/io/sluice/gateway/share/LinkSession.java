@@ -58,7 +58,6 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
 
     private static final int IDLE_WAIT_MS = 2_000;
     private static final int TURN_CHECK_MS = 500;
-    private static final int ATTACH_AGAIN_MS = 60_000;
 
     /** How long the partitions of a link wait for each other, so that one read serves them all. */
     private static final int SHORT_WAIT_MS = 200;
@@ -126,19 +125,11 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
                         + (long) PARTITION_HEAP_BYTES * course.partitions().size());
 
         partitions.forEach(LinkPartition::load);
-        attachEarlier();
-    }
-
-    private void attachEarlier() {
-        onLoop(
-                host.attach(each -> each.copyEarlier(link)),
-                done -> {},
-                cause -> after(ATTACH_AGAIN_MS, this::attachEarlier));
     }
 
     /** Completes when the target's tenant has what these messages need, such as their schemas. */
     Future<?> attach(ByteBuffer messages) {
-        return host.attach(each -> each.copyFor(link, messages));
+        return host.attach(link, messages);
     }
 
     /** Returns why the session has ended, or null. */

@@ -10,9 +10,6 @@ import java.nio.ByteBuffer;
  * its reader, and tries again. <em>Confined to:</em> one event loop.
  */
 public interface LinkAttachments {
-    /** Called when a link begins to run on this event loop, for the messages that earlier releases have copied. */
-    Future<Void> copyEarlier(LinkView link);
-
     /**
      * Called before a link stores messages in its target.
      *

@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.KnownKey;
 import io.sluice.tenantmanager.api.Limits;
+import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueView;
@@ -47,6 +48,9 @@ public final class FakeTenants implements Directory, Admission {
 
     /** The format version under which the tenants were created; 0 for the current one. */
     public volatile int createdFormat;
+
+    /** The links of each tenant. */
+    public volatile List<LinkView> links = List.of();
 
     public HeapAccount heap = HeapAccount.unlimited();
 
@@ -320,6 +324,11 @@ public final class FakeTenants implements Directory, Admission {
     @Override
     public @Nullable TenantView tenant(long tenantId) {
         return views.get(tenantId);
+    }
+
+    @Override
+    public List<LinkView> links(long readerId) {
+        return links;
     }
 
     @Override

@@ -14,6 +14,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Producer;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -102,6 +106,41 @@ final class SchemasIT {
         assertThat(admin("GET", name + "/groups/inbox/queues/pulsar.schemas/messages", "")
                         .getJsonArray("messages"))
                 .hasSize(1);
+    }
+
+    @Test
+    void aLinksReaderFindsTheSchemaOfAMessageThatFormat6HasCopied(@TempDir Path data) throws Exception {
+        LocalCluster.Spec spec = LocalCluster.Spec.of(data, "256m", 1)
+                .withFlags(List.of("--log-segment-bytes=16MB", "--log-tail-cache-bytes=8MB"))
+                .withFlags(List.of("--pulsar-port=0", "--cluster-hold-format-version=6"));
+        try (LocalCluster older = LocalCluster.start(spec, Duration.ofMinutes(2))) {
+            String from = "/v1/tenants/shop";
+            PulsarAccess owner = PulsarAccess.make(older, "shop");
+            PulsarAccess reader = PulsarAccess.make(older, "billing");
+            try (PulsarClient writer = owner.client().build();
+                    PulsarClient plain = reader.client().build()) {
+                sendRemark(writer, "orders");
+                String to = "/v1/tenants/billing";
+                older.node(0)
+                        .admin(
+                                "PUT",
+                                to + "/groups/inbox",
+                                "{\"queues\": [{\"name\": \"sales\", \"form\": \"stream\"}]}");
+                older.node(0).admin("PUT", from + "/offers/pulsar/orders/billing", "{\"history\": true}");
+                older.node(0).admin("PUT", to + "/links/shop/pulsar/orders", "{\"into\": \"inbox/sales\"}");
+                Consumer<byte[]> bytes = plain.newConsumer()
+                        .topic("persistent://sluice/inbox/sales")
+                        .subscriptionName("bytes")
+                        .subscriptionInitialPosition(SubscriptionInitialPosition.Earliest)
+                        .subscribe();
+                assertThat(bytes.receive(30, SECONDS)).isNotNull();
+                assertThat(older.node(0).admin("GET", to + "/queues", "")).doesNotContain("pulsar.schemas");
+            }
+
+            older.node(0).admin("POST", "/v1/version/raise", "");
+
+            assertThat(firstAmount(reader, "persistent://sluice/inbox/sales")).isEqualTo("many");
+        }
     }
 
     @Test

@@ -164,11 +164,15 @@ public final class Mirror implements Connector {
         }
     }
 
+    SluiceClient connectToTarget() {
+        return SluiceClient.connect(target.options().build());
+    }
+
     /** Prints for each stream whether its copy has the source's last messages, and returns whether all have. */
     public boolean compare(Consumer<String> out) {
         boolean complete = true;
         try (SluiceClient source = connectToSource(ClientListener.NONE);
-                SluiceClient copy = SluiceClient.connect(target.options().build())) {
+                SluiceClient copy = connectToTarget()) {
             Map<String, Integer> streams = wantedStreams();
             if (streams.isEmpty()) {
                 out.accept(name + ": " + KnownStreams.NO_MATCH);

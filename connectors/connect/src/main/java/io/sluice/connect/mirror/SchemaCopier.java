@@ -11,6 +11,7 @@ import io.sluice.client.SluiceException;
 import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.PulsarSchemas;
+import io.sluice.protocol.frame.Features;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -34,6 +35,11 @@ final class SchemaCopier implements AutoCloseable {
 
     private static final long POLL_MS = 20;
     private static final long RETRY_MS = 1_000;
+    private static final long FORMAT_RETRY_MS = 5_000;
+
+    /** A feature that a node confirms from format 7 on. */
+    private static final long FORMAT_7 = Features.WARNINGS;
+
     private static final int PREFETCH_COUNT = 16;
     private static final int MAX_VERSIONS = 100_000;
 
@@ -109,7 +115,7 @@ final class SchemaCopier implements AutoCloseable {
         remember(givenUp, version);
         LOG.warn(
                 "{}: Pulsar's consumers at the target lack the schema {}: {}. The mirror needs to consume {} at the"
-                        + " source, and to create it and publish to it at the target",
+                        + " source, and to create it and publish to it at a target of format version 7 or later",
                 mirror.name(),
                 version,
                 cause == null ? "the source's queue group does not have it" : cause.reason(),
@@ -125,17 +131,38 @@ final class SchemaCopier implements AutoCloseable {
 
     private void loop() {
         try {
+            Delivery schema = arrivals.take();
+            awaitFormat7();
             while (true) {
-                Delivery schema = arrivals.take();
                 String version = schema.key().substring(schema.key().lastIndexOf('.') + 1);
                 if (version.length() == 2 * Long.BYTES && schema.bodyBytes() > 0 && !copied.contains(version)) {
                     copy(schema, version);
                 }
                 activeNs = System.nanoTime();
                 schema.ack();
+                schema = arrivals.take();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * A node of format 6 finds only the keys that it has written for a stream. Once the queue exists, it waits long for
+     * each other one. A connection keeps the features of its login, so only a new one shows that the format was raised.
+     */
+    private void awaitFormat7() throws InterruptedException {
+        boolean isReady = target.hasFeatures(FORMAT_7);
+        while (!isReady) {
+            try (SluiceClient fresh = mirror.connectToTarget()) {
+                isReady = fresh.hasFeatures(FORMAT_7);
+                refusal = isReady ? null : new SluiceException(ErrorCode.FORBIDDEN, "the target runs an older format");
+            } catch (SluiceException e) {
+                refusal = new SluiceException(ErrorCode.FORBIDDEN, "the target's format is unknown: " + e.reason());
+            }
+            if (!isReady) {
+                Thread.sleep(FORMAT_RETRY_MS);
+            }
         }
     }
 
