@@ -308,10 +308,10 @@ final class SchemaTest {
 
     @Test
     void aLinkOfFormat6CopiesOnlyAnEarlierSchemaOfItsSourceThatAConsumerNeeds() {
-        rig.node.admin.makeQueue("pulsar/secret", Map.of("form", "stream"));
+        rig.node.admin.makeQueue("pulsar/others", Map.of("form", "stream"));
         rig.node.tenants.version = 6;
-        byte[] secret = ask(
-                        WireClient.producer(each -> fill(each.setTopic("secret").setSchema(), "string")), CHECK_MS)
+        byte[] others = ask(
+                        WireClient.producer(each -> fill(each.setTopic("others").setSchema(), "string")), CHECK_MS)
                 .getProducerSuccess()
                 .getSchemaVersion();
         registerInFormat6("long");
@@ -319,7 +319,7 @@ final class SchemaTest {
         byte[] needed = registerInFormat6("int");
         rig.node.tenants.links = List.of(link());
 
-        List<Future<Boolean>> copies = Stream.of(secret, needed)
+        List<Future<Boolean>> copies = Stream.of(others, needed)
                 .map(version -> ((PulsarLoop) rig.loop)
                         .linkSchemas.copyEarlier(
                                 AdapterRig.ACME, ByteBuffer.wrap(version).getLong()))
