@@ -2,10 +2,12 @@ package io.sluice.pulsartests;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -36,10 +38,7 @@ final class PolicyScripts {
 
     /** Pulsar applies a policy a little after its response. */
     private static void await(Script script, String what, Object expected, Callable<Object> value) throws Exception {
-        long endNs = System.nanoTime() + SECONDS.toNanos(90);
-        while (!expected.equals(value.call()) && System.nanoTime() < endNs) {
-            Thread.sleep(100);
-        }
+        Eventually.holdsWithin(Duration.ofSeconds(150), () -> expected.equals(value.call()));
         script.note(what, value.call());
     }
 
