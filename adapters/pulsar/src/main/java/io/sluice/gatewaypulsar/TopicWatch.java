@@ -53,7 +53,7 @@ final class TopicWatch {
     /** A WATCH_TOPIC_LIST. The pattern is for names without their scheme. */
     record Request(long requestId, long watcherId, String namespace, TopicPattern pattern) {
         long heapBytes() {
-            return HEAP_BYTES + TextHeap.bytes(namespace) + pattern.heapBytes();
+            return pattern.heapBytes() + HEAP_BYTES + TextHeap.bytes(namespace);
         }
     }
 
@@ -140,7 +140,7 @@ final class TopicWatch {
     }
 
     private static long bytesOf(String name) {
-        return NAME_BYTES + TextHeap.bytes(name);
+        return (long) NAME_BYTES + TextHeap.bytes(name);
     }
 
     private void announce(List<String> added, List<String> gone) {
