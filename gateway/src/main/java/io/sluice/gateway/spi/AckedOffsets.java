@@ -5,18 +5,18 @@ import io.sluice.queuegroups.api.command.AckOffsetsCommand.Range;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages of a stream that one call of {@link Operations#ackOffsets} acks. <em>Confined to:</em> one thread. */
-public final class AckedOffsets {
+/**
+ * The messages of a stream that one call of {@link Operations#ackOffsets} acks. <em>Confined to:</em> one thread.
+ *
+ * @param cumulative whether nothing is acked if a range reaches beyond the end of the stream
+ */
+public record AckedOffsets(boolean cumulative, List<Range> ranges, List<Long> aliases) {
     /** The maximum number of ranges and aliases together. */
     public static final int MAX_COUNT = AckOffsetsCommand.MAX_COUNT;
 
-    private final boolean cumulative;
-    private final List<Range> ranges = new ArrayList<>(1);
-    private final List<Long> aliases = new ArrayList<>(0);
-
-    /** @param cumulative whether nothing is acked if a range reaches beyond the end of the stream */
+    /** Creates one without messages. */
     public AckedOffsets(boolean cumulative) {
-        this.cumulative = cumulative;
+        this(cumulative, new ArrayList<>(1), new ArrayList<>(0));
     }
 
     /** Adds the offsets from {@code first}, which is positive, to {@code last}. */

@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.apache.pulsar.client.api.Consumer;
@@ -215,7 +216,7 @@ final class PolicyScripts {
         script.producer().topic(script.topic + "-a").create().close();
         Consumer<String> consumer = script.client
                 .newConsumer(Schema.STRING)
-                .topicsPattern(script.topic + "-.*")
+                .topicsPattern("persistent://public/default/" + script.topic + "-.*")
                 .patternAutoDiscoveryPeriod(3_600, SECONDS)
                 .subscriptionName("s")
                 .subscribe();
@@ -226,6 +227,7 @@ final class PolicyScripts {
             producer.send("new");
             first = consumer.receive(1, SECONDS);
         }
-        script.note("from the new topic", first == null ? null : first.getValue());
+        script.note(
+                "from the new topic", Objects.requireNonNull(first, "a message").getValue());
     }
 }
