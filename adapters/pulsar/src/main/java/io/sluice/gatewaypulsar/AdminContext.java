@@ -35,7 +35,7 @@ record AdminContext(PulsarLoop loop, AdapterSession session, Topics topics, Queu
         topics.requireAny(name);
         QueueView stream = topics.queue(name.address());
         if (stream == null || !Topics.isStream(stream)) {
-            throw topics.missing("there is no stream " + name.address() + ": create it");
+            throw topics.missing("there is no stream " + name.address() + ": check the name, or create it");
         } else if (name.partition() >= 0) {
             topics.get(name);
         }

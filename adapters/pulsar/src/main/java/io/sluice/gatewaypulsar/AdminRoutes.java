@@ -44,6 +44,9 @@ final class AdminRoutes {
             return notServed();
         }
         String namespace = TopicName.namespace(words.get(1) + "/" + words.get(2));
+        if (method.equals("GET") && words.equals(List.of("namespaces", words.get(1), words.get(2), "topics"))) {
+            return context.read(() -> topics.listPartitions(namespace));
+        }
         boolean listsPartitioned =
                 method.equals("GET") && words.subList(3, words.size()).equals(List.of("partitioned"));
         if (words.size() > 3 && words.getFirst().equals("persistent") && !listsPartitioned) {
@@ -82,7 +85,7 @@ final class AdminRoutes {
         });
     }
 
-    private static String decode(String word) {
+    static String decode(String word) {
         try {
             return QueryStringDecoder.decodeComponent(word);
         } catch (IllegalArgumentException malformed) {
@@ -93,8 +96,8 @@ final class AdminRoutes {
     private static Future<AdminResponse> notServed() {
         return Future.succeededFuture(AdminResponse.error(
                 AdminResponse.NOT_IMPLEMENTED,
-                "Sluice does not serve this call of Pulsar's admin API: use Sluice's own. For retention, TTL,"
-                        + " deduplication and compaction, set the policy of each topic"));
+                "Sluice does not serve this call of Pulsar's admin API: use Sluice's own, or set a namespace's policy"
+                        + " for each topic instead"));
     }
 
     /** The body is a number, or an object that has it. */

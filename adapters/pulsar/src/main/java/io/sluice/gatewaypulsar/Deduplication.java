@@ -7,7 +7,6 @@ import io.sluice.gateway.spi.session.AppendLanes.Step;
 import io.sluice.gateway.spi.session.AppendLanes.Target;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.MappedNames;
-import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Ranges;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -42,6 +41,7 @@ final class Deduplication {
 
     private Future<?> lastSend = Future.succeededFuture();
     private boolean wasDelayed;
+    private long inheritedId = -1;
     private @Nullable Consumer<Refusal> whenLost;
     private @Nullable Refusal lost;
 
@@ -115,13 +115,25 @@ final class Deduplication {
         return plainLane.producer();
     }
 
-    /** Takes the name over from any other connection, and reads its last id. */
-    Future<?> open() {
-        QueueAddress whole = delayedLane.partition();
-        Future<?> first = home.open(whole.group());
-        return own.equals(home)
+    /**
+     * Takes the name over from any other connection, and reads its last id.
+     *
+     * @param isNew whether the client opens this producer for the first time, so that it has stored none of the ids
+     */
+    Future<?> open(boolean isNew) {
+        Future<?> first = home.open(delayedLane.partition().group());
+        Future<?> both = own.equals(home)
                 ? first
                 : first.compose(opened -> own.open(plainLane.partition().group()));
+        return both.map(opened -> {
+            inheritedId = isNew ? lastId() : -1;
+            return opened;
+        });
+    }
+
+    /** Returns the last id of the earlier producers of the name; −1 if there is none, or after a reconnect. */
+    long inheritedId() {
+        return inheritedId;
     }
 
     /**

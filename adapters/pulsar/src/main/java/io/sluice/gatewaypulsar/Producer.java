@@ -104,7 +104,8 @@ final class Producer {
         SentBatch batch = SentBatch.read(content);
         long sequence = command.fields().number(SEQUENCE);
         long highestSequence = command.fields().number(HIGHEST_SEQUENCE);
-        SequenceIds ids = new SequenceIds(sequence, highestSequence);
+        SequenceIds ids =
+                new SequenceIds(sequence, highestSequence, deduplication == null ? -1 : deduplication.inheritedId());
         Future<Long> offset = Future.succeededFuture()
                 .compose(begun -> plain(batch))
                 .map(plain -> storedForm(Objects.requireNonNull(batch), plain, ids))

@@ -66,13 +66,13 @@ final class Producers {
         opening.put(id, ticket);
         return found.compose(topic -> createSubscription(topic, request.firstSubscription()))
                 .compose(done -> schemas.register(name, request.schema()))
-                .compose(version -> add(id, ticket, found.result(), producerName)
+                .compose(version -> add(id, ticket, found.result(), producerName, request.isNew())
                         .map(lastId -> Reply.producerOpened(requestId, producerName, lastId, version)))
                 .onComplete(ended -> opening.remove(id, ticket));
     }
 
     /** Completes with the last sequence id of the producer's name, or with −1. */
-    private Future<Long> add(long id, Object ticket, Topic topic, String name) {
+    private Future<Long> add(long id, Object ticket, Topic topic, String name, boolean isNew) {
         String setting = topics.deduplicationOf(topic.name().address());
         QueueView partition = topics.queue(topic.address());
         if (setting.isEmpty() || partition == null || !ticket.equals(opening.get(id))) {
@@ -84,14 +84,21 @@ final class Producers {
             throw new Declined(
                     ServerError.PRODUCER_BUSY, "the client has an open producer of that name: close it first");
         }
-        return ids.open()
+        return ids.open(isNew)
                 .map(opened -> {
                     ids.whenLost(why -> dismiss(id, null));
                     add(id, ticket, new Producer(this, id, topic, ids));
                     return ids.lastId();
                 })
                 .onFailure(cause -> ids.close(false))
-                .recover(Refusal.on(ErrorCode.ALREADY_EXISTS, () -> Future.failedFuture(fenced())));
+                .recover(Refusal.on(ErrorCode.ALREADY_EXISTS, () -> Future.failedFuture(fenced())))
+                .recover(Refusal.on(ErrorCode.FORBIDDEN, () -> Future.failedFuture(owned())));
+    }
+
+    private static Declined owned() {
+        return new Declined(
+                ServerError.AUTHORIZATION,
+                "another API key has used this producer name with deduplication: use another name, or delete that key");
     }
 
     private static Declined fenced() {

@@ -30,7 +30,7 @@ record SubscriptionRoutes(AdminContext context) {
             case "GET partitioned-stats" -> stats(call, /* partitioned= */ true);
             case "PUT subscription/*" -> create(call);
             case "DELETE subscription/*" -> delete(call);
-            case "POST subscription/*/skip_all" -> seek(call, StartPosition.LATEST);
+            case "POST subscription/*/skip_all" -> skipAll(call);
             case "POST subscription/*/resetcursor" -> seek(call, positionIn(call, /* required= */ true));
             case "POST subscription/*/resetcursor/*" ->
                 seek(
@@ -49,8 +49,13 @@ record SubscriptionRoutes(AdminContext context) {
         return new SubscriptionNames(context.topics(), context.changes());
     }
 
+    /** Pulsar's clients encode the name of a subscription twice. */
+    private static String clientNameIn(AdminRequest call) {
+        return AdminRoutes.decode(call.words().get(1));
+    }
+
     private static String nameIn(AdminRequest call) {
-        return SubscriptionOpening.nameOf(call.words().get(1));
+        return SubscriptionOpening.nameOf(clientNameIn(call));
     }
 
     private static Stream<Subscription> named(String name, List<Partition> partitions) {
@@ -139,7 +144,7 @@ record SubscriptionRoutes(AdminContext context) {
                     last = last.compose(done -> SubscriptionOpening.touch(context.session(), partition, spec));
                 }
             }
-            return last.compose(done -> names().keep(topic, call.words().get(1)))
+            return last.compose(done -> names().keep(topic, clientNameIn(call)))
                     .map(AdminResponse.of(Verdict.ADMITTED));
         });
     }
@@ -157,6 +162,20 @@ record SubscriptionRoutes(AdminContext context) {
                             .run(stream, () -> admin().delete(context.session().caller(), stream, name));
                 })
                 .map(AdminResponse::of);
+    }
+
+    /** Delayed messages wait for all subscriptions together, in the first partition, so they stay. */
+    private Future<AdminResponse> skipAll(AdminRequest call) {
+        return seek(call, StartPosition.LATEST)
+                .compose(response -> response.succeeded()
+                        ? context.survey(call.topic().inPartition(-1))
+                                .onSuccess(partitions -> {
+                                    if (partitions.stream().anyMatch(each -> each.scheduled() > 0)) {
+                                        context.report("skipAllMessages beside delayed messages", call.topic());
+                                    }
+                                })
+                                .transform(surveyed -> Future.succeededFuture(response))
+                        : Future.succeededFuture(response));
     }
 
     private Future<AdminResponse> seek(AdminRequest call, StartPosition to) {

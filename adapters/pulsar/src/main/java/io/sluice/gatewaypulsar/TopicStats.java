@@ -1,5 +1,6 @@
 package io.sluice.gatewaypulsar;
 
+import io.sluice.protocol.SubscriptionMode;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.SubscriptionAdmin.Partition;
 import io.sluice.tenantmanager.api.SubscriptionAdmin.Subscription;
@@ -51,13 +52,24 @@ final class TopicStats {
         long backlog = sum(parts, Subscription::backlog);
         int consumers = (int) Math.min(MAX_LISTED_CONSUMERS, sum(parts, Subscription::consumers));
         return JsonObject.of(
-                "msgBacklog", backlog,
-                "msgBacklogNoDelayed", backlog,
-                "backlogSize", sum(parts, Subscription::backlogBytes),
-                "unackedMessages", sum(parts, Subscription::unacked),
-                "durable", parts.getFirst().durable(),
-                "isDurable", parts.getFirst().durable(),
-                "consumers", new JsonArray(Collections.nCopies(consumers, Map.of())));
+                        "msgBacklog", backlog,
+                        "msgBacklogNoDelayed", backlog,
+                        "backlogSize", sum(parts, Subscription::backlogBytes),
+                        "unackedMessages", sum(parts, Subscription::unacked),
+                        "durable", parts.getFirst().durable(),
+                        "isDurable", parts.getFirst().durable(),
+                        "consumers", new JsonArray(Collections.nCopies(consumers, Map.of())))
+                .put("type", typeOf(parts.getFirst().mode()));
+    }
+
+    /** A subscription does not record whether its single consumer is exclusive. */
+    private static String typeOf(SubscriptionMode mode) {
+        return switch (mode) {
+            case SHARED -> "Shared";
+            case KEYED -> "Key_Shared";
+            case SINGLE -> "Failover";
+            case DEFAULT -> "None";
+        };
     }
 
     private static <T> long sum(List<T> all, ToLongFunction<T> value) {

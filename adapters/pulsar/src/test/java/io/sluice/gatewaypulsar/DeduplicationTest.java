@@ -28,6 +28,7 @@ class DeduplicationTest {
     private final PulsarRig rig = new PulsarRig();
     private String topic = PulsarRig.TOPIC;
     private WireClient client;
+    private long epoch;
 
     @BeforeEach
     void enable() {
@@ -42,8 +43,8 @@ class DeduplicationTest {
     }
 
     private BaseCommand open(WireClient on, long id, String name) {
-        return on.ask(WireClient.producer(
-                producer -> producer.setTopic(topic).setProducerId(id).setProducerName(name)));
+        return on.ask(WireClient.producer(producer ->
+                producer.setTopic(topic).setProducerId(id).setProducerName(name).setEpoch(epoch)));
     }
 
     /** Returns the last sequence id. */
@@ -54,11 +55,16 @@ class DeduplicationTest {
 
     private long reconnect() {
         client.socket.close();
+        epoch++;
         return connect("orders");
     }
 
     /** Sends one batch, in which each body is its id. */
     private void send(long... ids) {
+        client.send(WireClient.metadata(ids[0]).setNumMessagesInBatch(ids.length), batchOf(ids));
+    }
+
+    private static byte[] batchOf(long... ids) {
         ByteBuf batch = Unpooled.buffer();
         for (long id : ids) {
             byte[] body = Long.toString(id).getBytes(UTF_8);
@@ -68,7 +74,7 @@ class DeduplicationTest {
                     .toByteArray();
             batch.writeInt(own.length).writeBytes(own).writeBytes(body);
         }
-        client.send(WireClient.metadata(ids[0]).setNumMessagesInBatch(ids.length), ByteBufUtil.getBytes(batch));
+        return ByteBufUtil.getBytes(batch);
     }
 
     private void sendDelayed(long id) {
@@ -107,6 +113,30 @@ class DeduplicationTest {
         reconnect();
         send(2, 7);
         assertThat(rig.stored()).containsExactly("0", "5", "2", "7");
+    }
+
+    @Test
+    void anInterleavedBatchIsStoredWholeAfterAReconnect() {
+        connect("orders");
+        send(0, 5);
+        reconnect();
+        client.send(WireClient.metadata(7).setNumMessagesInBatch(2), batchOf(2, 7));
+        assertThat(rig.stored()).containsExactly("0", "5", "2", "7");
+    }
+
+    /** Java's command has the first and the last id of a batch, and that of C++ has only the last. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestartedProducerReplaysABatchWithGapsInPart(boolean isJava) {
+        connect("orders");
+        client.send(WireClient.metadata(9).setNumMessagesInBatch(1), batchOf(9));
+        client.socket.close();
+
+        connect("orders");
+        client.socket.send(WireClient.sendFrame(
+                WireClient.metadata(isJava ? 6 : 12).setNumMessagesInBatch(3), batchOf(6, 9, 12), isJava ? 12 : 0));
+        assertThat(rig.stored()).containsExactly("9", "12");
+        assertThat(reconnect()).isEqualTo(12);
     }
 
     @Test

@@ -175,6 +175,10 @@ final class WireClient {
     }
 
     static ByteBuf sendFrame(MessageMetadata metadata, byte[] payload) {
+        return sendFrame(metadata, payload, metadata.getSequenceId() + metadata.getNumMessagesInBatch() - 1);
+    }
+
+    static ByteBuf sendFrame(MessageMetadata metadata, byte[] payload, long highestSequence) {
         byte[] head = metadata.toByteArray();
         byte[] content = ByteBufUtil.getBytes(
                 Unpooled.buffer().writeInt(head.length).writeBytes(head).writeBytes(payload));
@@ -183,7 +187,7 @@ final class WireClient {
                 all -> all.setSend()
                         .setProducerId(1)
                         .setSequenceId(metadata.getSequenceId())
-                        .setHighestSequenceId(metadata.getSequenceId() + metadata.getNumMessagesInBatch() - 1));
+                        .setHighestSequenceId(highestSequence));
         return frame(
                 send,
                 ByteBufUtil.getBytes(Unpooled.buffer()

@@ -31,8 +31,9 @@ public interface SubscriptionAdmin {
      *
      * @param published how many messages it has ever stored
      * @param uncompacted how many messages compaction has not examined yet
+     * @param scheduled how many messages are not due yet
      */
-    record Partition(long published, long bytes, long uncompacted, List<Subscription> subscriptions) {}
+    record Partition(long published, long bytes, long uncompacted, long scheduled, List<Subscription> subscriptions) {}
 
     /** Returns the partitions in their order. The caller checks permissions. */
     Future<Paged<List<Partition>>> survey(Caller caller, QueueAddress stream);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -101,6 +104,27 @@ final class AdminRoutesIT {
         assertThat(admin.call("GET", topic + "/retention", "").body()).contains(":64");
         assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/events?kind=setting-ignored", ""))
                 .contains("retentionSizeInMB with compaction", "no compactionThreshold after a compaction");
+    }
+
+    @Test
+    void skippingAllMessagesReportsTheDelayedOnesThatStay() throws Exception {
+        create(TOPICS + "/reminders/subscription/s", "");
+        try (PulsarClient client = access.client().build()) {
+            client.newProducer()
+                    .topic("reminders")
+                    .create()
+                    .newMessage()
+                    .deliverAfter(1, TimeUnit.HOURS)
+                    .send();
+        }
+        assertThat(list(admin, "namespaces/public/default/topics")).containsExactly(PREFIX + "reminders");
+
+        Eventually.passes(() -> {
+            assertThat(admin.status("POST", TOPICS + "/reminders/subscription/s/skip_all", ""))
+                    .isEqualTo(204);
+            assertThat(cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/events?kind=setting-ignored", ""))
+                    .contains("skipAllMessages beside delayed messages");
+        });
     }
 
     @Test

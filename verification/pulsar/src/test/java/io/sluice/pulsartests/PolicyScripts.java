@@ -130,11 +130,11 @@ final class PolicyScripts {
         script.fill(producer, 6);
         change(script, "PUT", "/subscription/s", EARLIEST);
         change(script, "PUT", "/subscription/s", EARLIEST);
-        change(script, "PUT", "/subscription/LateOne", "");
+        change(script, "PUT", "/subscription/Late%2BOne%253A1", "");
         script.fill(producer, 4);
         script.note("subscriptions", listed(script));
         awaitBacklog(script, stats, "s", 10);
-        awaitBacklog(script, stats, "LateOne", 4);
+        awaitBacklog(script, stats, "Late One:1", 4);
         change(script, "POST", "/subscription/s/skip_all", "");
         awaitBacklog(script, stats, "s", 0);
         change(script, "POST", "/subscription/s/resetcursor/1", "");

@@ -2,26 +2,36 @@ package io.sluice.gatewaypulsar.wire;
 
 /**
  * Collects the sequence ids of one send, and finds its duplicates. The ids of a batch may have gaps, and those of a
- * client's batches by key are interleaved. Such a batch is judged as a whole, by the ids of its command.
+ * client's batches by key are interleaved. So a lower id in such a batch proves a duplicate only if an earlier producer
+ * of the name has reached that id. Otherwise the batch is judged as a whole, by the ids of its command.
  * <em>Confined to:</em> one thread.
  */
 public final class SequenceIds {
     private final long sequence;
     private final long highest;
+    private final long inheritedId;
     private long first;
     private int count;
     private boolean consecutive = true;
 
-    /** @param highestSequence 0 if the command has none */
-    public SequenceIds(long sequence, long highestSequence) {
+    /** How many messages from the start of the send have ids up to {@link #inheritedId}. */
+    private int replayedCount;
+
+    /**
+     * @param highestSequence 0 if the command has none
+     * @param inheritedId the last id of the earlier producers of the name; −1 if there is none, or it is unknown
+     */
+    public SequenceIds(long sequence, long highestSequence, long inheritedId) {
         this.sequence = sequence;
         this.highest = Math.max(sequence, highestSequence);
+        this.inheritedId = inheritedId;
     }
 
     /** @param id of the next message; negative if it has none of its own */
     public void add(long id) {
         first = count == 0 ? id : first;
         consecutive &= id >= 0 && id - count == first;
+        replayedCount += replayedCount == count && id >= 0 && id <= inheritedId ? 1 : 0;
         count++;
     }
 
@@ -36,9 +46,11 @@ public final class SequenceIds {
 
     /** Returns how many messages from the start of the send are duplicates, if that is the highest earlier id. */
     public int duplicateCount(long lastId) {
-        if (highestId() <= lastId) {
+        if (!consecutive && replayedCount > 0 && lastId == inheritedId) {
+            return replayedCount;
+        } else if (highestId() <= lastId) {
             return count;
         }
-        return consecutive && first + count - 1 == highestId() ? (int) Math.max(0, lastId - first + 1) : 0;
+        return consecutive && first + count - 1 == highestId() ? (int) Math.max(0, lastId - first + 1) : replayedCount;
     }
 }

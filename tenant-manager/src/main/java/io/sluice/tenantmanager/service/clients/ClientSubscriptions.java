@@ -57,6 +57,7 @@ record ClientSubscriptions(
                 Math.max(0, details.figures().getOrDefault("nextOffset", 0L) - 1),
                 details.stats().bytes(),
                 details.figures().getOrDefault("uncompacted", 0L),
+                details.figures().getOrDefault(QueueDetails.SCHEDULED, 0L),
                 found.stream()
                         .filter(each -> !each.name().isEmpty())
                         .map(each -> new Subscription(
