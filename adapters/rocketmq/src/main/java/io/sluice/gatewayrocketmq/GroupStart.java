@@ -27,6 +27,12 @@ final class GroupStart {
     /** Less than the wait for a heartbeat, which must not fail because of a partition. */
     private static final int PLACE_WAIT_MS = 2_000;
 
+    /** A consumer's start returns if its heartbeat fails, and the next one follows 30 s later. */
+    private static final long LATE_MS = 2_000;
+
+    /** Limits how far back a client's slow clock can move its start. */
+    private static final long MAX_LATE_MS = TimeUnit.MINUTES.toMillis(5);
+
     /** Includes the topic's name. */
     private static final int TOPIC_HEAP_BYTES = 700;
 
@@ -37,14 +43,20 @@ final class GroupStart {
     private final GroupChannel channel;
     private final HeapCharge heap;
 
-    /** For each subscription that begins at the end: whether the group's first offsets are in place. None fails. */
-    private Map<String, Future<Boolean>> placed = Map.of();
+    /** Has each subscription that begins at the end. */
+    private Map<String, Placing> placed = Map.of();
 
     private boolean startsAtEnd;
     private boolean startsAtTime;
 
     /** Only a push consumer's heartbeat has its setting. A pull consumer always names the end. */
     private boolean isPush;
+
+    /**
+     * @param sinceMs when the consumer has subscribed
+     * @param done whether the group's first offsets are in place. It never fails
+     */
+    private record Placing(long sinceMs, Future<Boolean> done) {}
 
     GroupStart(RocketLink link, Topics topics, ClientSettings settings, String group, GroupChannel channel) {
         this.link = link;
@@ -71,7 +83,7 @@ final class GroupStart {
         startsAtEnd = "CONSUME_FROM_LAST_OFFSET".equals(fromWhere);
         startsAtTime = "CONSUME_FROM_TIMESTAMP".equals(fromWhere);
         isPush = "CONSUME_PASSIVELY".equals(consumer.json().getValue("consumeType"));
-        Map<String, Future<Boolean>> earlier = placed;
+        Map<String, Placing> earlier = placed;
         placed = new HashMap<>(2);
         heap.set(0);
         if (isPush && startsAtEnd && !broadcasts(consumer) && topics.followsDefaults()) {
@@ -81,15 +93,26 @@ final class GroupStart {
                 if (!Topics.isRetry(name)
                         && topics.permissions().mayConsume(topics.home, Topics.queueOf(name))
                         && (isKnown || heap.refusal(TOPIC_HEAP_BYTES) == null)) {
-                    placed.computeIfAbsent(name, same -> isKnown ? earlier.get(name) : placeAtEnd(name));
+                    placed.computeIfAbsent(name, same -> isKnown ? earlier.get(name) : place(name, subscription));
                     heap.add(TOPIC_HEAP_BYTES);
                 }
             }
         }
-        return Future.all(List.copyOf(placed.values())).mapEmpty();
+        return Future.all(placed.values().stream().map(Placing::done).toList()).mapEmpty();
     }
 
-    private Future<Boolean> placeAtEnd(String name) {
+    /** Until its first rebalance, the version of a subscription is the client's time of subscribing. */
+    private Placing place(String name, JsonBody subscription) {
+        long nowMs = link.loop.node.nowMs().getAsLong();
+        long subscribedMs =
+                subscription.json().getValue("subVersion") instanceof Number time ? time.longValue() : nowMs;
+        boolean isLate = subscribedMs < nowMs - LATE_MS;
+        long sinceMs = isLate ? Math.max(subscribedMs, nowMs - MAX_LATE_MS) : nowMs;
+        return new Placing(sinceMs, placeAtEnd(name, isLate ? sinceMs : StreamReader.NO_TIME));
+    }
+
+    /** @param timeMs for the ends as of that time, or {@link StreamReader#NO_TIME} for the present ones */
+    private Future<Boolean> placeAtEnd(String name, long timeMs) {
         Topic topic = topics.streamOf(Topics.queueOf(name));
         if (topic == null) {
             // All its messages will be newer than the subscription, and later connections must know that too.
@@ -102,29 +125,33 @@ final class GroupStart {
                 .compose(progress -> progress.hasStarted()
                         ? Future.succeededFuture()
                         : link.loop
-                                .within(PLACE_WAIT_MS, Offsets.findAll(link, topic))
-                                .compose(ends -> commitEnds(topic, ends)));
+                                .within(PLACE_WAIT_MS, Offsets.findAll(link, topic, timeMs))
+                                .compose(ends -> commitEnds(topic, ends, timeMs)));
         return link.loop.within(PLACE_WAIT_MS, stored).map(true).otherwise(false);
     }
 
-    private Future<Void> commitEnds(Topic topic, List<OffsetInfo> ends) {
+    private Future<Void> commitEnds(Topic topic, List<OffsetInfo> ends, long timeMs) {
         List<CommittedOffset> offsets = IntStream.range(0, ends.size())
-                .mapToObj(partition -> Offsets.committed(
-                        link, topic, partition, ends.get(partition).stableOffset() - 1))
+                .mapToObj(
+                        partition -> Offsets.committed(link, topic, partition, endOf(ends.get(partition), timeMs) - 1))
                 .toList();
         return channel.start(topic.queue(), offsets, PLACE_WAIT_MS)
                 .onSuccess(isCommitted -> {
                     if (isCommitted) {
-                        reportSkipped(topic, "", ends);
+                        reportSkipped(topic, "", ends, timeMs);
                     }
                 })
                 .mapEmpty();
     }
 
+    private static long endOf(OffsetInfo place, long timeMs) {
+        return timeMs == StreamReader.NO_TIME ? place.stableOffset() : Math.min(place.offset(), place.stableOffset());
+    }
+
     /** @param part is empty, or names the part of the topic that the ends belong to */
-    private void reportSkipped(Topic topic, String part, List<OffsetInfo> ends) {
+    private void reportSkipped(Topic topic, String part, List<OffsetInfo> ends, long timeMs) {
         long count = ends.stream()
-                .mapToLong(end -> Math.max(0, end.stableOffset() - end.firstOffset()))
+                .mapToLong(end -> Math.max(0, endOf(end, timeMs) - end.firstOffset()))
                 .sum();
         if (count > 0) {
             link.loop.reportSkipped(topic.tenant().name(), group, count, part + topic.home() + "/" + topic.queue());
@@ -133,8 +160,8 @@ final class GroupStart {
 
     /** Completes when the latest heartbeat has had its effect on the group's offsets in the topic. */
     Future<Void> afterHeartbeat(String topic) {
-        Future<Boolean> placing = placed.get(topic);
-        return placing == null ? Future.succeededFuture() : placing.mapEmpty();
+        Placing placing = placed.get(topic);
+        return placing == null ? Future.succeededFuture() : placing.done.mapEmpty();
     }
 
     /**
@@ -150,14 +177,21 @@ final class GroupStart {
         if (isPush && !isRetry && startsAtTime) {
             return Future.succeededFuture(OptionalLong.empty());
         }
-        Future<Boolean> placing = placed.get(topic.name());
+        Placing placing = placed.get(topic.name());
         // Such a partition may be newer than the group, so none of its messages may be skipped.
-        boolean isNewer = isRetry || hasStarted || (placing != null && Boolean.TRUE.equals(placing.result()));
-        if (isPush && !isNewer) {
+        boolean isNewer = isRetry || hasStarted || (placing != null && Boolean.TRUE.equals(placing.done.result()));
+        if (placing != null && !isNewer) {
+            // The heartbeat has failed to place the group. The present end would skip what was sent since.
+            return Offsets.find(link, topic, partition, placing.sinceMs).map(end -> {
+                reportSkipped(topic, "queue " + partition + " of ", List.of(end), placing.sinceMs);
+                return OptionalLong.of(endOf(end, placing.sinceMs) - 1);
+            });
+        } else if (isPush && !isNewer) {
             if (startsAtEnd) {
                 // The heartbeat has not placed the group, so the client will look for the end by itself.
                 Offsets.find(link, topic, partition, StreamReader.NO_TIME)
-                        .onSuccess(end -> reportSkipped(topic, "queue " + partition + " of ", List.of(end)));
+                        .onSuccess(end -> reportSkipped(
+                                topic, "queue " + partition + " of ", List.of(end), StreamReader.NO_TIME));
             }
             return Future.succeededFuture(OptionalLong.empty());
         }

@@ -23,9 +23,13 @@ class GroupStartTest {
     private final RocketRig rig = new RocketRig(new AdapterRig());
     private final RocketRig.Client producer = rig.connect(1);
 
+    private long subscribedAgoMs;
+
     private RocketRig.Client join(int node, String type, String start, String... topics) {
         JsonArray subscriptions = new JsonArray();
-        Stream.of(topics).forEach(topic -> subscriptions.add(JsonObject.of("topic", topic, "subString", "*")));
+        Stream.of(topics)
+                .forEach(topic -> subscriptions.add(
+                        JsonObject.of("topic", topic, "subString", "*", "subVersion", rig.nowMs - subscribedAgoMs)));
         JsonObject consumer = JsonObject.of("groupName", "g", "consumeType", type)
                 .put("consumeFromWhere", "CONSUME_FROM_" + start)
                 .put("subscriptionDataSet", subscriptions);
@@ -54,6 +58,25 @@ class GroupStartTest {
         RocketRig.Client second = join(2, PUSH, "LAST_OFFSET", "t");
         assertThat(List.of(offset(second), offset(second, "queueId=1"))).containsExactly("1", "0");
         assertThat(rig.node.ignoredSettings()).isEmpty();
+    }
+
+    private void pass(int ms) {
+        rig.node.passEverywhere(ms);
+        rig.nowMs += ms;
+    }
+
+    @Test
+    void aConsumerWhoseFirstHeartbeatFailedGetsWhatWasSentSinceItSubscribed() {
+        producer.send("old");
+        pass(20_000);
+        producer.send("new");
+        producer.send("new", "queueId=1");
+        pass(20_000);
+        subscribedAgoMs = 30_000;
+
+        RocketRig.Client late = join(0, PUSH, "LAST_OFFSET", "t");
+        assertThat(List.of(offset(late), offset(late, "queueId=1"))).containsExactly("1", "0");
+        assertThat(rig.events()).contains("has skipped 1 message");
     }
 
     @Test
