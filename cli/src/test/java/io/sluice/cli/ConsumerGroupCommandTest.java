@@ -31,6 +31,12 @@ class ConsumerGroupCommandTest {
     }
 
     @Test
+    void showsTheNumberOfMembersThatAreNotListed() throws IOException {
+        assertThat(run(PAGE, 0, "get a")).contains("Members: 2");
+        assertThat(run(PAGE, 0, "get a --json")).hasLineCount(1);
+    }
+
+    @Test
     void showsThePartitionsOfEachMember() throws IOException {
         String group = """
             {"consumerGroups": [{"id": "a", "state": "Reconciling", "topics": [], "memberDetails": [

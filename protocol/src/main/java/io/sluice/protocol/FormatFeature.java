@@ -403,7 +403,7 @@ public enum FormatFeature {
      * by which it can be acked before it has an offset.
      */
     ACKS_BY_OFFSET(7),
-    /** The admin API resets the offsets of a consumer group. */
+    /** The admin API resets the offsets of a consumer group. RocketMQ's coordinators store lost members. */
     OFFSET_RESETS(7),
     /** A new tenant records the format version under which it was created. */
     TENANT_FORMATS(7),

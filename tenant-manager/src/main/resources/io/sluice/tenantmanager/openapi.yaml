@@ -1648,7 +1648,7 @@ paths:
       operationId: resetOffsets
       x-permission: tenant
       summary: Reset the offsets of a Kafka or RocketMQ consumer group; needs format version 7
-      description: An API key must be allowed to manage each topic. The response is 409 while the group has members.
+      description: An API key must be allowed to manage each topic. The response is 409 while consumers may run.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"

@@ -118,13 +118,22 @@ final class QueueCounts {
                 .within(Groups.WAIT_MS, Offsets.findAll(link, topic))
                 .compose(places ->
                         places.stream().mapToLong(OffsetInfo::endOffset).allMatch(end -> end <= 1)
-                                ? schedule(name, change)
+                                ? schedule(name, change).onSuccess(done -> reportMovingKeys(name, count))
                                 : Future.succeededFuture())
                 .onFailure(cause -> {
                     if (cause instanceof Declined declined) {
                         link.report("topic " + name + " keeps four queues, since " + declined.remark);
                     }
                 });
+    }
+
+    /** A selector's key keeps its queue through the change only if the new number divides the old one. */
+    private void reportMovingKeys(String name, int count) {
+        Topic topic = topics.find(name);
+        if (Topics.NEW_PARTITIONS % count != 0 && topic != null && hasLabel(topic, count)) {
+            link.report("topic " + name + " went from 4 to " + count + " queues at its first send, so keys can move to"
+                    + " other queues within 30 s: for order by key, call createTopic before the first send");
+        }
     }
 
     private static boolean isUndecided(Topic topic) {

@@ -11,6 +11,8 @@ import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.GroupFloor;
+import io.sluice.queuegroups.api.command.ResetOffsetsCommand;
+import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Limits;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
@@ -119,6 +121,57 @@ class ConsumerGroupTest {
         rig.node.passEverywhere(100);
         assertThat(members(a)).containsExactly("a");
         assertThat(notifications(a)).isEqualTo(before + 2);
+    }
+
+    /** Resets the group to the offset, and returns whether it has that offset then. */
+    private boolean resets(long offset) {
+        rig.node.passEverywhere(100);
+        GroupView home = rig.node.tenants.tenant(AdapterRig.ACME).group("signed");
+        var topic = new ResetOffsetsCommand.Topic("t", home.queues().get("t").lastingId(), 0, List.of(offset));
+        var reset = new ResetOffsetsCommand("%ROCKETMQ%g", false, List.of(topic));
+        rig.node.shards.sendOnce(home.shard(), reset.forGroup(AdapterRig.ACME, home.groupId()));
+        return offset(b).equals(Long.toString(offset));
+    }
+
+    @Test
+    void aMemberThatLosesItsConnectionPreventsAResetUntilItsHeartbeatIsOverdue() {
+        a.heartbeat("a", "TAG", "*");
+        a.socket.close();
+        assertThat(resets(2)).isFalse();
+        rig.node.passEverywhere(43_000);
+        assertThat(resets(2)).isFalse();
+        rig.node.passEverywhere(3_000);
+        assertThat(resets(2)).isTrue();
+    }
+
+    @Test
+    void aNewCoordinatorKeepsALostMemberAndThenRemovesIt() {
+        a.heartbeat("a", "TAG", "*");
+        a.socket.close();
+        rig.node.passEverywhere(100);
+        rig.coordinator = "2";
+        offset(b);
+        assertThat(resets(2)).isFalse();
+        rig.node.passEverywhere(46_000);
+        assertThat(resets(2)).isTrue();
+    }
+
+    @Test
+    void aShutdownAllowsAResetAtOnceEvenAfterALostConnection() {
+        a.heartbeat("a", "TAG", "*");
+        a.socket.close();
+        RocketRig.Client again = rig.connect(0);
+        again.heartbeat("a", "TAG", "*");
+        again.ask(RequestCode.UNREGISTER_CLIENT, "", "clientID=a");
+        again.socket.close();
+        assertThat(resets(2)).isTrue();
+
+        RocketRig.Client other = rig.connect(0);
+        other.heartbeat("other", "TAG", "*");
+        other.socket.close();
+        assertThat(resets(3)).isFalse();
+        b.ask(RequestCode.UNREGISTER_CLIENT, "", "clientID=other");
+        assertThat(resets(3)).as("without a heartbeat in between").isTrue();
     }
 
     @Test

@@ -39,7 +39,7 @@ class QueueCountsTest {
 
     @Test
     void createTopicCreatesAndResizesATopicWithoutLosingAMessage() {
-        assertThat(create(client, "new", 3, "perm=6", "order=false", "attributes=")
+        assertThat(create(client, "new", 3, "perm=6", "order=false", "attributes=", "force=false")
                         .getCode())
                 .isZero();
         assertThat(route("new")).containsExactly(3, 3);
@@ -96,6 +96,9 @@ class QueueCountsTest {
                 .forEach(client::await);
         assertThat(RocketRig.texts(client.pull(0, "topic=single"))).isEqualTo(bodies);
         assertThat(route("single")).containsExactly(1, 4);
+        assertThat(rig.events())
+                .contains("topic wide went from 4 to 8 queues", "call createTopic before the first send")
+                .doesNotContain("to 2 queues", "topic single");
         assertThat(rig.node.ignoredSettings()).isEmpty();
     }
 

@@ -122,6 +122,8 @@ public final class ConsumerGroupCommand extends CommandGroup {
         printer.rows(group, rows, PARTITIONS);
         if (group.path("memberDetails") instanceof ArrayNode members && !members.isEmpty()) {
             printer.appendTable("State: " + group.path("state").asText(), members, MEMBERS);
+        } else if (!admin.printsJson()) {
+            printer.line(group, "Members: " + Printer.text(group.path("members")));
         }
     }
 

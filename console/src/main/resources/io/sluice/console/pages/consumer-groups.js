@@ -95,7 +95,9 @@ function list(place, query) {
 function oneGroup(place, id) {
   const view = (/** @type {{consumerGroups: Group[]}} */ { consumerGroups: [found] }) => (found
     ? html`<dl class="figures">
-        <div><dt>State</dt><dd>${found.state ?? "–"}</dd></div>
+        ${found.groupProtocol === "rocketmq"
+          ? html`<div><dt>Members</dt><dd>${count(found.members)}</dd></div>`
+          : html`<div><dt>State</dt><dd>${found.state ?? "–"}</dd></div>`}
         <div><dt>Lag</dt><dd>${count(found.lag)}</dd></div>
         <div><dt>Missed</dt><dd>${count(found.missed)}</dd></div>
         <div><dt>Protocol</dt><dd>${found.groupProtocol ?? "classic"}</dd></div>
@@ -114,7 +116,11 @@ const nameOf = ({ instanceId, clientId, memberId }) => html`
   <bdi class="name">${instanceId || clientId || memberId}</bdi>`;
 
 /** @param {Group} group */
-function members({ memberDetails, protocolType }) {
+function members({ members: memberCount, memberDetails, protocolType, groupProtocol }) {
+  if (groupProtocol === "rocketmq") {
+    return html`<p>This consumer group has ${several(memberCount, "member")}.
+      Sluice does not list RocketMQ's members by name.</p>`;
+  }
   if (!memberDetails) return html`<p class="warn">The coordinator did not respond, so the members are unknown.</p>`;
   const unknown = protocolType === "consumer" ? "unreadable assignment" : `not a consumer (${protocolType})`;
   /** @type {[string, (row: Member) => unknown, string?][]} */

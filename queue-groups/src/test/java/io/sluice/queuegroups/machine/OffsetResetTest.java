@@ -152,6 +152,20 @@ class OffsetResetTest {
     }
 
     @Test
+    void aLostMemberPreventsItUntilAMinuteAfterItsCoordinatorHasEnded() {
+        load(0);
+        write(Map.of("z:client", "1"));
+        assertThat(reset(0, 2L)).contains("lost its connection", "try again in 45 s");
+
+        release(-1);
+        group.pass(59_000);
+        assertThat(reset(0, 2L)).contains("try again in 1 s");
+        group.pass(1_000);
+        assertThat(reset(0, 2L)).isEmpty();
+        assertThat(claim()).doesNotContainKey("z:client");
+    }
+
+    @Test
     void aLockOutlastsTheResetOfAGroupWithoutMembers() {
         load(0);
         write(Map.of("l:t:0", "client"));

@@ -107,6 +107,28 @@ class OffsetResetIT {
                 .containsExactly(new ResetOffsetsCommand.Topic("t", idOf("t"), 1, List.of(100L)));
     }
 
+    private String preview(String body) throws Exception {
+        return server.post(RESET + "?dryRun=true", body).json().encode();
+    }
+
+    @Test
+    void anOffsetThatLooksLikeATimeGetsAWarning() throws Exception {
+        assertThat(preview("{'id':'g','topic':'u','to':'1769846400000'}")).contains("write it as 2026-01-31T08:00:00Z");
+        assertThat(preview("{'id':'g','topic':'u','to':'500'}")).doesNotContain("write it as");
+        assertThat(preview("{'id':'g','topic':'u','to':'2026-01-31T08:00:00Z'}"))
+                .doesNotContain("write it as");
+    }
+
+    @Test
+    void theCommandThatUndoesAResetHasTheIdIfAShellCanTakeIt() throws Exception {
+        assertThat(preview("{'id':'g','to':'latest'}")).contains("reset acme g --group kafka");
+        server.shards.consumerGroups = ConsumerGroupPage.EMPTY;
+        assertThat(preview("{'id':'%ROCKETMQ%g','topic':'u','to':'latest','create':true}"))
+                .contains("reset acme %ROCKETMQ%g --group kafka");
+        assertThat(preview("{'id':'a; b','topic':'u','to':'latest','create':true}"))
+                .contains("reset acme ID --group kafka");
+    }
+
     @Test
     void theRetryTopicOfARocketMqGroupIsResetOnlyIfItIsNamed() throws Exception {
         server.put("/tenants/acme/groups/kafka/queues/retry.g", "{'form':'stream'}");
@@ -168,7 +190,7 @@ class OffsetResetIT {
 
     @Test
     void wrongRequestsNameTheirRemedy() throws Exception {
-        assertThat(problem("{'id':'g','to':'yesterday'}")).contains("must be earliest, latest");
+        assertThat(problem("{'id':'g','to':'yesterday'}")).contains("the new position must be earliest, latest");
         assertThat(problem("{'id':'g','to':'last'}")).contains("must be earliest, latest");
         assertThat(problem("{'id':'g','to':'5'}")).contains("name the topic");
         assertThat(problem("{'id':'g','to':'5','topic':'t'}")).contains("name one partition");
@@ -178,6 +200,7 @@ class OffsetResetIT {
         server.shards.consumerGroups =
                 new ConsumerGroupPage(List.of(new ConsumerGroupPage.Row("g", "consumer", 1, List.of())), "");
         assertThat(problem("{'id':'g','to':'latest','topic':'t'}")).contains("409", "stop its consumers");
+        assertThat(problem("{'id':'g','to':'latest'}")).contains("409", "it has members");
         server.shards.consumerGroups = ConsumerGroupPage.EMPTY;
         assertThat(problem("{'id':'g','to':'latest','topic':'t'}")).contains("404", "%ROCKETMQ%", "--create");
         assertThat(problem("{'id':'g','to':'latest','create':true}")).contains("name the topic");

@@ -435,6 +435,18 @@ class ConsoleIT {
     }
 
     @Test
+    void aTenantSeesTheNumberOfMembersOfARocketMqGroup(LocalCluster cluster, Tenant shop) throws Exception {
+        shop.createQueue("kafka/orders", "{\"form\": \"stream\"}");
+        String reset = "{\"id\": \"%ROCKETMQ%g\", \"topic\": \"orders\", \"to\": \"latest\", \"create\": true}";
+        cluster.node(0).admin("POST", "/v1/tenants/" + shop.name() + "/groups/kafka/consumer-groups/reset", reset);
+        signIn(cluster.node(0), shop.name(), shop.key());
+        browser.click("Consumer groups");
+        browser.click("%ROCKETMQ%g");
+        browser.sees("This consumer group has 0 members.");
+        assertThat(browser.text()).doesNotContain("State");
+    }
+
+    @Test
     void aTenantAbortsATransaction(LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("kafka/orders", "{\"form\": \"stream\"}");
         String id = "<b>billing/eu?a=1&b#50%+" + "x".repeat(100);

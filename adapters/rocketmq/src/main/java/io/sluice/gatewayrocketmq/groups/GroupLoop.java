@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -79,13 +80,18 @@ final class GroupLoop {
         Slot slot = new Slot(
                 store,
                 store.claim()
-                        .map(done -> new LoadedGroup(store, new GroupRetention(store, directory, admin)))
+                        .map(done ->
+                                new LoadedGroup(store, new GroupRetention(store, directory, admin), this::hasResets))
                         .onFailure(cause -> store.close()));
         if (!store.hasEnded()) {
             slots.put(key, slot);
             planTick();
         }
         return slot;
+    }
+
+    private boolean hasResets() {
+        return FormatFeature.OFFSET_RESETS.isIn(directory.version());
     }
 
     private static Refusal refusal(GroupSessionState.Failure failure) {

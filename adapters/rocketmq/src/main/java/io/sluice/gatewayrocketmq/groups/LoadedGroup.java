@@ -22,14 +22,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One consumer group while this node coordinates it. Beside the head and the offsets of {@link ConsumerGroupEntries},
- * its session state has an entry for each member and for each lock. Leases are only in memory, and begin again when a
- * coordinator loads the group.
+ * its session state has an entry for each member, each lost member and each lock. Leases are only in memory, and begin
+ * again when a coordinator loads the group.
  *
  * <p><em>Invariants:</em> a response about members, locks or offsets follows a fenced command in the log, so a deposed
  * coordinator gives none. A write that finds no room is undone, and any other failure ends the store.
@@ -49,6 +50,7 @@ final class LoadedGroup {
     private static final String MEMBER_PREFIX = StoredConsumerGroup.ROCKETMQ_MEMBER_PREFIX;
 
     private static final String LOCK_PREFIX = StoredConsumerGroup.ROCKETMQ_LOCK_PREFIX;
+    private static final String LOST_PREFIX = StoredConsumerGroup.ROCKETMQ_LOST_PREFIX;
 
     /** Keeps topics that are never created from taking the room of members. */
     private static final int MAX_AWAITED_TOPICS = 1_000;
@@ -60,9 +62,13 @@ final class LoadedGroup {
 
     private final GroupSessionState store;
     private final GroupRetention retention;
+    private final BooleanSupplier storesLostMembers;
     private final HeapCharge heap;
     private final Map<String, Member> members = new TreeMap<>();
     private final Map<String, Lock> locks = new HashMap<>();
+
+    /** By client id, when to remove the entry of a lost member. A client that returns removes its entry sooner. */
+    private final Map<String, Long> lostEndMs = new HashMap<>();
 
     /** Changes with the member list. It begins at random, so that a new coordinator notifies all members. */
     private long version = ThreadLocalRandom.current().nextLong();
@@ -99,15 +105,18 @@ final class LoadedGroup {
         }
     }
 
-    LoadedGroup(GroupSessionState store, GroupRetention retention) {
+    LoadedGroup(GroupSessionState store, GroupRetention retention, BooleanSupplier storesLostMembers) {
         this.store = store;
         this.retention = retention;
+        this.storesLostMembers = storesLostMembers;
         this.heap = store.heap().part(0);
         store.stored().entries().forEach((name, value) -> {
             if (name.startsWith(MEMBER_PREFIX)) {
                 members.put(name.substring(MEMBER_PREFIX.length()), new Member(value, MEMBER_LEASE_MS));
             } else if (name.startsWith(LOCK_PREFIX)) {
                 locks.put(name.substring(LOCK_PREFIX.length()), new Lock(value, LOCK_LEASE_MS));
+            } else if (name.startsWith(LOST_PREFIX)) {
+                lostEndMs.put(name.substring(LOST_PREFIX.length()), (long) StoredConsumerGroup.LOST_MEMBER_MS);
             }
         });
     }
@@ -192,7 +201,7 @@ final class LoadedGroup {
         if (old != null) {
             old.wake();
         }
-        return store(client, entry, old == null).onFailure(cause -> {
+        return store(memberChange(client, entry), old == null).onFailure(cause -> {
             if (members.remove(client, joined) && old != null) {
                 members.put(client, old);
             }
@@ -200,19 +209,34 @@ final class LoadedGroup {
         });
     }
 
+    /** @param connection the connection that has ended, or null if the client has unregistered or its lease is over */
     private Future<JsonObject> leave(String client, @Nullable String connection) {
         Member member = members.get(client);
         if (member == null || (connection != null && !connection.equals(member.connection))) {
-            return write(Map.of(), new JsonObject());
+            return write(connection == null ? notLost(client) : Map.of(), new JsonObject());
         }
         members.remove(client);
         member.wake();
-        return store(client, "", true);
+        Map<String, String> change = memberChange(client, "");
+        if (connection != null && storesLostMembers.getAsBoolean()) {
+            lostEndMs.put(client, nowMs + StoredConsumerGroup.LOST_MEMBER_MS);
+            change.put(LOST_PREFIX + client, "1");
+        }
+        return store(change, true);
     }
 
-    private Future<JsonObject> store(String client, String entry, boolean changesList) {
+    private Map<String, String> notLost(String client) {
+        return lostEndMs.containsKey(client) ? Map.of(LOST_PREFIX + client, "") : Map.of();
+    }
+
+    private Map<String, String> memberChange(String client, String entry) {
         Map<String, String> change = headChange();
         change.put(MEMBER_PREFIX + client, entry);
+        change.putAll(notLost(client));
+        return change;
+    }
+
+    private Future<JsonObject> store(Map<String, String> change, boolean changesList) {
         return write(change, new JsonObject()).onSuccess(done -> {
             if (changesList) {
                 version++;
@@ -379,8 +403,15 @@ final class LoadedGroup {
                 .collect(Collectors.groupingBy(
                         each -> each.getValue().client, Collectors.mapping(Map.Entry::getKey, Collectors.toList())))
                 .forEach(this::unlock);
-        heap.set((long) LEASE_HEAP_BYTES * (members.size() + locks.size()));
-        if (members.isEmpty() && locks.isEmpty() && nowMs - lastCallMs >= LINGER_MS && !store.isBusy()) {
+        for (String client : List.copyOf(lostEndMs.keySet())) {
+            if (lostEndMs.getOrDefault(client, Long.MAX_VALUE) <= nowMs) {
+                lostEndMs.remove(client);
+                store.write(Map.of(LOST_PREFIX + client, ""));
+            }
+        }
+        int leaseCount = members.size() + locks.size() + lostEndMs.size();
+        heap.set((long) LEASE_HEAP_BYTES * leaseCount);
+        if (leaseCount == 0 && nowMs - lastCallMs >= LINGER_MS && !store.isBusy()) {
             boolean hasStarted = store.offsetBytes() > 0 || store.stored().awaitedCount() > 0;
             store.release(hasStarted ? GroupSessionState.RETENTION_MS : RETENTION_WITHOUT_OFFSETS_MS);
         }

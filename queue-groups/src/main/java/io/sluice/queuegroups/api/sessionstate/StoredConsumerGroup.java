@@ -34,6 +34,15 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
     public static final String ROCKETMQ_LOCK_PREFIX = "l:";
 
     /**
+     * The prefix of a <em>lost</em> member of a RocketMQ group, whose connection ended before it unregistered. It may
+     * still run, so it prevents a reset. Its client id follows the prefix. From format version 7 on.
+     */
+    public static final String ROCKETMQ_LOST_PREFIX = "z:";
+
+    /** How long a coordinator keeps a lost member. A running client joins again with a heartbeat within 30 s. */
+    public static final int LOST_MEMBER_MS = 45_000;
+
+    /**
      * The prefix of an <em>awaited</em> stream, which did not exist when a RocketMQ group subscribed to it. The group
      * skips none of its messages. The stream's name follows the prefix. From format version 7 on.
      */
@@ -192,6 +201,10 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
         return entries.containsKey(name) ? Map.of(name, "") : Map.of();
     }
 
+    public boolean hasLostMembers() {
+        return !entriesWithPrefix(ROCKETMQ_LOST_PREFIX).isEmpty();
+    }
+
     public static boolean isStaged(String name) {
         return name.startsWith(STAGED_PREFIX);
     }
@@ -286,12 +299,13 @@ public record StoredConsumerGroup(NavigableMap<String, String> entries) {
     }
 
     /**
-     * Returns the change that removes all members and their locks, and keeps the generation. It is empty if there are
-     * no members.
+     * Returns the change that removes all members, also lost ones, and their locks. It keeps the generation, and is
+     * empty if there are no members.
      */
     public Map<String, String> withoutMembers(String groupId) {
         Head head = head();
         Map<String, String> change = removal(ROCKETMQ_MEMBER_PREFIX, Stream.of());
+        change.putAll(removal(ROCKETMQ_LOST_PREFIX, Stream.of()));
         if (head == null || (head.memberCount() == 0 && change.isEmpty())) {
             return Map.of();
         }

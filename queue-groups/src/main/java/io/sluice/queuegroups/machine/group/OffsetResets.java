@@ -88,12 +88,17 @@ record OffsetResets(GroupContext context, SessionStates sessionStates) {
     private @Nullable Refusal conflict(SessionState group, Map<String, String> change) {
         Head head = group.asConsumerGroup().head();
         boolean hasMembers = head != null && head.memberCount() > 0;
+        boolean hasLostMembers = group.asConsumerGroup().hasLostMembers();
         long waitMs =
                 group.idleSinceMs + UNATTENDED_MEMBERS_MS - context.idleClock().nowMs();
         String reason = null;
         if (hasMembers && group.client != null) {
             reason = ResetOffsetsCommand.HAS_MEMBERS;
-        } else if (hasMembers && waitMs > 0) {
+        } else if (hasLostMembers && group.client != null) {
+            reason = "a consumer has just lost its connection without a shutdown, and would overwrite the new offsets"
+                    + " if it still runs: stop the group's consumers, and try again in "
+                    + StoredConsumerGroup.LOST_MEMBER_MS / 1_000 + " s";
+        } else if ((hasMembers || hasLostMembers) && waitMs > 0) {
             reason = "it had members when its coordinator ended, and they may still run: stop its consumers, and"
                     + " try again in " + Math.ceilDiv(waitMs, 1_000) + " s";
         } else if (!Collections.disjoint(group.asConsumerGroup().unstableNames(), change.keySet())) {

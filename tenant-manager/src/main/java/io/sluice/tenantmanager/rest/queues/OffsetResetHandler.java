@@ -15,12 +15,14 @@ import io.sluice.tenantmanager.lag.ConsumerLags;
 import io.sluice.tenantmanager.lag.TopicLag;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Declined;
+import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.change.OffsetReset;
 import io.sluice.tenantmanager.service.inspect.TransactionReader;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles the request that resets the offsets of a Kafka or RocketMQ consumer group. */
 public record OffsetResetHandler(ConsumerLags lags, ChangeResponder changes, QueueList queues) {
+    /** Numbers in this range look like epoch milliseconds, of the years 2001 to 2286. */
+    private static final long MIN_EPOCH_MS = 1_000_000_000_000L;
+
+    private static final long MAX_EPOCH_MS = 10 * MIN_EPOCH_MS;
+
     /** The request's body, with the queue group that its path names. */
     private record Asked(
             TenantRecord tenant,
@@ -73,7 +80,7 @@ public record OffsetResetHandler(ConsumerLags lags, ChangeResponder changes, Que
     private static StartPosition position(String text) {
         Declined invalid = Declined.invalid(
                 "to",
-                "must be earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z; is "
+                "the new position must be earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z; is "
                         + TransactionReader.quote(text));
         try {
             StartPosition to = StartPosition.parse(text);
@@ -125,7 +132,9 @@ public record OffsetResetHandler(ConsumerLags lags, ChangeResponder changes, Que
             committed.remove(
                     MappedNames.queue("retry." + asked.id.substring(ConsumerGroupEntries.ROCKETMQ_PREFIX.length())));
         }
-        if (committed.isEmpty()) {
+        if (committed.isEmpty() && group != null && group.memberCount() > 0) {
+            throw new Declined(Problem.of(OffsetReset.refusalForMembers(asked.id)));
+        } else if (committed.isEmpty()) {
             throw Declined.invalid(
                     "topic", OffsetReset.describe(asked.id) + " has no offsets in an existing topic: name the topic");
         }
@@ -158,6 +167,17 @@ public record OffsetResetHandler(ConsumerLags lags, ChangeResponder changes, Que
         return new OffsetReset.Topic(stream, parts, committed);
     }
 
+    private static void warnOfEpochTime(Request request, StartPosition to, OffsetReset.Move move) {
+        long value = to.value();
+        if (to.kind() == StartPosition.Kind.OFFSET
+                && value > move.end()
+                && value >= MIN_EPOCH_MS
+                && value < MAX_EPOCH_MS) {
+            request.warn(value + " counts as an offset beyond the partition's end, so it selects the end. If you mean"
+                    + " a time, write it as " + Instant.ofEpochMilli(value));
+        }
+    }
+
     private static JsonObject view(Request request, Asked asked, OffsetReset reset) {
         if (reset.lacksFloors()) {
             request.warn("keepUnacked does not protect the new offsets yet, because a shard did not respond. Once it"
@@ -178,6 +198,7 @@ public record OffsetResetHandler(ConsumerLags lags, ChangeResponder changes, Que
                         .put("endOffset", move.end())
                         .put("lag", move.end() - move.to()));
                 lag += move.end() - move.to();
+                warnOfEpochTime(request, asked.to, move);
             }
         }
         return JsonObject.of("id", asked.id, "to", asked.to.toString(), "lag", lag, "partitions", partitions);

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OffsetReset {
     private static final int MAX_SHOWN_ID_CHARS = 255;
+
+    /** Matches the ids that are safe to paste into a shell. */
+    private static final Pattern SHELL_WORD = Pattern.compile("[\\w%][\\w%.:@/+-]{0,254}");
 
     private final ControlState state;
     private final DataShards shards;
@@ -111,8 +115,7 @@ public final class OffsetReset {
                         subject + " in " + scope() + " to " + wanted.to),
                 this::denial,
                 requester -> active
-                        ? Future.succeededFuture(
-                                Optional.of(refused(ErrorCode.ALREADY_EXISTS, ResetOffsetsCommand.HAS_MEMBERS)))
+                        ? Future.succeededFuture(Optional.of(refusalForMembers(wanted.consumerGroup)))
                         : lookUp(requester, charge),
                 requester -> Future.succeededFuture(new Forecast(Consequences.NO_DEFINITION, List.of(skipping()))),
                 ShardChanges.refusingIfUnavailable(wanted.home, this::store));
@@ -187,8 +190,9 @@ public final class OffsetReset {
                 .mapToLong(Move::skipped)
                 .sum();
         String count = skipped == 0 ? "no message" : "up to " + Consequence.plural(skipped, "message");
-        String undo = "sluice consumer-group reset " + wanted.tenant.name() + " ID --group " + wanted.home.name()
-                + " --topic TOPIC --partition PARTITION --to OLD";
+        String id = SHELL_WORD.matcher(wanted.consumerGroup).matches() ? wanted.consumerGroup : "ID";
+        String undo = "sluice consumer-group reset " + wanted.tenant.name() + " " + id + " --group "
+                + wanted.home.name() + " --topic TOPIC --partition PARTITION --to OLD";
         return Consequence.loss(wanted.home.name() + ": " + subject + " skips " + count, skipped)
                 .undoneBy(skipped == 0 ? "" : undo);
     }
@@ -206,12 +210,16 @@ public final class OffsetReset {
         var command = new ResetOffsetsCommand(wanted.consumerGroup, wanted.create, topics);
         return PartitionCalls.withTimeout(home, shards.tell(home.shard(), command.forGroup(tenantId, home.id())))
                 .compose(refusal -> refusal.isPresent()
-                        ? Future.succeededFuture(DirectResult.of(
-                                refused(refusal.get().code(), refusal.get().message())))
+                        ? Future.succeededFuture(DirectResult.of(refused(
+                                subject, refusal.get().code(), refusal.get().message())))
                         : lowerFloors().map(DirectResult.CHANGED));
     }
 
-    private Refused refused(ErrorCode code, String reason) {
+    public static Refused refusalForMembers(String id) {
+        return refused(describe(id), ErrorCode.ALREADY_EXISTS, ResetOffsetsCommand.HAS_MEMBERS);
+    }
+
+    private static Refused refused(String subject, ErrorCode code, String reason) {
         String message = subject + " was not reset, because " + reason;
         return switch (code) {
             case NOT_FOUND -> Refused.notFound(message);
