@@ -96,8 +96,8 @@ final class AdminRoutes {
     private static Future<AdminResponse> notServed() {
         return Future.succeededFuture(AdminResponse.error(
                 AdminResponse.NOT_IMPLEMENTED,
-                "Sluice does not serve this call of Pulsar's admin API: use Sluice's own, or set a namespace's policy"
-                        + " for each topic instead"));
+                "Sluice does not serve this call of Pulsar's admin API: use Sluice's own. Its manual lists the calls for"
+                        + " topics that work"));
     }
 
     /** The body is a number, or an object that has it. */

@@ -137,6 +137,21 @@ class KeepUnackedTest {
     }
 
     @Test
+    void aTtlSparesTheKeysOfACompactedStreamWhileTheirSubscriptionHasAConsumer() {
+        define(STREAM.with(Map.of("compact", true, "ttlMs", 1_000)));
+        publishKeys("a", "b", "c");
+        clients.pass(5_000);
+        Taker loading = join(new SubscriptionSpec("s", "", true).withStart(StartPosition.EARLIEST), 1);
+        clients.pass(5_000);
+        assertThat(drain(loading)).containsExactly(1L, 2L, 3L);
+
+        loading.unsubscribe();
+        publishKeys("d");
+        clients.pass(5_000);
+        assertThat(missed()).containsExactly(1L);
+    }
+
+    @Test
     void aNewTtlAppliesToTheBacklogUnlessExpiryIsHeld() {
         define(TWO);
         absent("absent");

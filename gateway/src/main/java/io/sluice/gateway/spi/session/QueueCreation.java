@@ -32,6 +32,11 @@ public final class QueueCreation {
     /** Whether an attempt has found the queue missing, and so may have created it. */
     private boolean wasMissing;
 
+    /** Whether another client has created the queue first, with other settings. */
+    private boolean wasOvertaken;
+
+    private boolean wasAdmitted;
+
     public QueueCreation(
             Directory directory,
             QueueAdmin admin,
@@ -51,7 +56,7 @@ public final class QueueCreation {
      *
      * <ul>
      *   <li>If the queue exists before the attempt, the verdict is {@code ALREADY_EXISTS} in the first attempt, and
-     *       {@link Verdict#ADMITTED} in later ones.
+     *       {@link Verdict#ADMITTED} in later ones, unless an attempt has found that it has other settings.
      *   <li>If this or another client has created the queue, but the directory does not have it yet, the verdict is
      *       {@link QueueChangeScheduler#NOT_READY}, which calls for another attempt.
      * </ul>
@@ -59,7 +64,7 @@ public final class QueueCreation {
     public Future<Verdict> attempt() {
         if (exists()) {
             return Future.succeededFuture(
-                    wasMissing
+                    wasMissing && !wasOvertaken
                             ? Verdict.ADMITTED
                             : new Verdict.Refused(
                                     ErrorCode.ALREADY_EXISTS, "", "queue " + queue + " exists already", 0));
@@ -69,6 +74,8 @@ public final class QueueCreation {
                 .compose(quota ->
                         quota instanceof Verdict.Refused ? Future.succeededFuture(quota) : create(GroupForm.STREAM))
                 .map(verdict -> {
+                    wasAdmitted |= !(verdict instanceof Verdict.Refused);
+                    wasOvertaken |= !wasAdmitted && verdict.isRefusal(ErrorCode.ALREADY_EXISTS);
                     boolean created =
                             !(verdict instanceof Verdict.Refused) || verdict.isRefusal(ErrorCode.ALREADY_EXISTS);
                     return created && !exists() ? QueueChangeScheduler.NOT_READY : verdict;

@@ -62,6 +62,15 @@ final class QueueCreationTest {
     }
 
     @Test
+    void refusesAQueueThatAClientOfAnotherNodeHasCreatedFirst() {
+        rig.admin.queueFaults.add(FakeQueueAdmin.refused(ErrorCode.ALREADY_EXISTS));
+        assertThat(creation.attempt().result()).isEqualTo(QueueChangeScheduler.NOT_READY);
+
+        rig.admin.makeQueue(QUEUE.toString(), Map.of());
+        assertRefused(ErrorCode.ALREADY_EXISTS);
+    }
+
+    @Test
     void returnsTheRefusalOfEachStep() {
         rig.admin.groupFaults.add(FakeQueueAdmin.refused(ErrorCode.FORBIDDEN));
         rig.admin.queueFaults.add(FakeQueueAdmin.refused(ErrorCode.CONFLICT));

@@ -127,7 +127,7 @@ class KafkaLagIT {
                 var producer = KafkaClients.producer(account)) {
             admin.createTopics(List.of(new NewTopic("t", 3, (short) 1))).all().get();
             for (int i = 0; i < 4; i++) {
-                producer.send(new ProducerRecord<>("t", i % 2, nowMs + 1_000 * i, "k", "m" + i))
+                producer.send(new ProducerRecord<>("t", i % 2, nowMs + 1_000L * i, "k", "m" + i))
                         .get();
             }
         }

@@ -58,12 +58,20 @@ final class SubscriptionTtl {
             if (end <= list.extras.lowestSubscriptionFloor()) {
                 pauseMs = expiryMs - nowMs;
                 break;
+            } else if (loadsLastValues(list, subscriptions)) {
+                break;
             } else if (!budget.take(1)) {
                 return;
             }
             skipBefore(end, list, subscriptions);
         }
         list.extras.ttlCheckMs = nowMs + Math.clamp(pauseMs, MIN_PAUSE_MS, MAX_PAUSE_MS);
+    }
+
+    /** A consumer that reads a compacted stream from its start needs each key, however old its last value is. */
+    private static boolean loadsLastValues(TopicMessageList list, TopicSubscriptions subscriptions) {
+        return list.definition().compacts()
+                && !subscriptions.get(list.extras.slowestSubscriptionId()).isUnused();
     }
 
     /** Returns the oldest run that a durable subscription needs, or null. */
