@@ -73,8 +73,13 @@ final class LinkSchemas implements LinkAttachments {
         if (loop.schemas.hasHistories() && loop.schemas.predatesHistories(readerId)) {
             for (LinkView link : loop.node.directory().links(readerId)) {
                 if (link.course() != null && loop.schemas.predatesHistories(link.ownerId())) {
-                    found = found.compose(
-                            before -> before ? Future.succeededFuture(true) : copyEarlier(endsOf(link), version));
+                    // One owner's outage must not hide what a later link has. Without a find, the failure stays.
+                    found = found.transform(before -> before.succeeded() && before.result()
+                            ? Future.succeededFuture(true)
+                            : copyEarlier(endsOf(link), version)
+                                    .compose(has -> has || before.succeeded()
+                                            ? Future.succeededFuture(has)
+                                            : Future.failedFuture(before.cause())));
                 }
             }
         }

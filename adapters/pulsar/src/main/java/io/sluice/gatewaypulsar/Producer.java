@@ -177,7 +177,7 @@ final class Producer {
                 } else {
                     message.writeTo(reserve(out, message.sizeBytes(), maxBytes));
                 }
-                ids.add(message.ownSequence());
+                ids.add(message.ownSequence(), message.key());
                 count[0]++;
             });
             return new Stored(count[0], out.copy(), delayed, alias);

@@ -65,12 +65,17 @@ class DeduplicationTest {
     }
 
     private static byte[] batchOf(long... ids) {
+        return batchOf("", ids);
+    }
+
+    private static byte[] batchOf(String key, long... ids) {
         ByteBuf batch = Unpooled.buffer();
         for (long id : ids) {
             byte[] body = Long.toString(id).getBytes(UTF_8);
             byte[] own = new SingleMessageMetadata()
                     .setPayloadSize(body.length)
                     .setSequenceId(id)
+                    .setPartitionKey(key)
                     .toByteArray();
             batch.writeInt(own.length).writeBytes(own).writeBytes(body);
         }
@@ -121,6 +126,19 @@ class DeduplicationTest {
         send(0, 5);
         reconnect();
         client.send(WireClient.metadata(7).setNumMessagesInBatch(2), batchOf(2, 7));
+        assertThat(rig.stored()).containsExactly("0", "5", "2", "7");
+    }
+
+    @Test
+    void aRestartedProducerLosesNothingOfABatchByKeyThatItsPredecessorDidNotStore() {
+        connect("orders");
+        client.socket.send(
+                WireClient.sendFrame(WireClient.metadata(5).setNumMessagesInBatch(2), batchOf("a", 0, 5), 0));
+        client.socket.close();
+
+        connect("orders");
+        client.socket.send(
+                WireClient.sendFrame(WireClient.metadata(7).setNumMessagesInBatch(2), batchOf("b", 2, 7), 0));
         assertThat(rig.stored()).containsExactly("0", "5", "2", "7");
     }
 

@@ -152,6 +152,19 @@ class KeepUnackedTest {
     }
 
     @Test
+    void theForecastOfATtlCountsTheBacklogAlsoBeforeKeepUnackedIsSet() {
+        define(QueueOptions.DEFAULT.with(Map.of("form", "stream", "maxMessages", 100)));
+        publish(2);
+        absent("absent");
+        publish(3);
+        clients.pass(AGE_MS);
+        publish(1);
+
+        Queue stream = h.machine.mutableGroups().find(GROUP).queues().find(QUEUE);
+        assertThat(stream.skippedBy(h.nowMs, TWO.with(Map.of("ttlMs", 1_000)))).isEqualTo(3);
+    }
+
+    @Test
     void aNewTtlAppliesToTheBacklogUnlessExpiryIsHeld() {
         define(TWO);
         absent("absent");

@@ -158,7 +158,11 @@ class KeepUnackedIT {
         publishAll();
         assertThat(admin("PATCH", QUEUE + "?dryRun=true", "{'ttlMs':1000}").encode())
                 .contains(COUNT + " messages", "time to live of 1000 ms");
-        admin("PATCH", QUEUE + "?force=true", "{'ttlMs':3600000}");
+        admin("DELETE", QUEUE + "/subscriptions/audit?force=true", "");
+        admin("PATCH", QUEUE + "?force=true", "{'ttlMs':1,'maxMessages':1000}");
+        Eventually.passes(() -> assertThat(admin("POST", QUEUE + "/subscriptions/audit/undelete?dryRun=true", "")
+                        .encode())
+                .contains("loses up to " + COUNT + " messages"));
         assertThatThrownBy(() -> account.admin("PATCH", QUEUE + "?force=true", "{\"keepUnacked\":false}"))
                 .hasMessageContaining("cannot have ttlMs without keepUnacked");
         admin("PATCH", QUEUE + "?force=true", "{'form':'topic'}");

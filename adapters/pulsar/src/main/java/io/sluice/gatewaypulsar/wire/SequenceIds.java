@@ -2,8 +2,8 @@ package io.sluice.gatewaypulsar.wire;
 
 /**
  * Collects the sequence ids of one send, and finds its duplicates. The ids of a batch may have gaps, and those of a
- * client's batches by key are interleaved. So a lower id in such a batch proves a duplicate only if an earlier producer
- * of the name has reached that id. Otherwise the batch is judged as a whole, by the ids of its command.
+ * client's batches by key are interleaved. So a batch with gaps is judged as a whole, by the ids of its command. Only
+ * one that is no batch by key loses its first messages, as far as an earlier producer of the name has come.
  * <em>Confined to:</em> one thread.
  */
 public final class SequenceIds {
@@ -13,6 +13,9 @@ public final class SequenceIds {
     private long first;
     private int count;
     private boolean consecutive = true;
+
+    /** The key that all messages have; empty if they have none, or several. */
+    private String onlyKey = "";
 
     /** How many messages from the start of the send have ids up to {@link #inheritedId}. */
     private int replayedCount;
@@ -28,7 +31,8 @@ public final class SequenceIds {
     }
 
     /** @param id of the next message; negative if it has none of its own */
-    public void add(long id) {
+    public void add(long id, String key) {
+        onlyKey = count == 0 || onlyKey.equals(key) ? key : "";
         first = count == 0 ? id : first;
         consecutive &= id >= 0 && id - count == first;
         replayedCount += replayedCount == count && id >= 0 && id <= inheritedId ? 1 : 0;
@@ -46,11 +50,13 @@ public final class SequenceIds {
 
     /** Returns how many messages from the start of the send are duplicates, if that is the highest earlier id. */
     public int duplicateCount(long lastId) {
-        if (!consecutive && replayedCount > 0 && lastId == inheritedId) {
-            return replayedCount;
+        // Only a batch in the order of sending has both its first and its last id in its command.
+        int replayed = onlyKey.isEmpty() || (sequence == first && highest > sequence) ? replayedCount : 0;
+        if (!consecutive && replayed > 0 && lastId == inheritedId) {
+            return replayed;
         } else if (highestId() <= lastId) {
             return count;
         }
-        return consecutive && first + count - 1 == highestId() ? (int) Math.max(0, lastId - first + 1) : replayedCount;
+        return consecutive && first + count - 1 == highestId() ? (int) Math.max(0, lastId - first + 1) : replayed;
     }
 }

@@ -41,6 +41,7 @@ public final class StoredForm {
     private final ByteBuf head = Unpooled.buffer(128);
 
     private long ownSequence;
+    private String key = "";
     private int bodyAt;
     private int bodyBytes;
 
@@ -75,6 +76,11 @@ public final class StoredForm {
         return ownSequence;
     }
 
+    /** Returns the message key of the current message; empty for none. */
+    public String key() {
+        return key;
+    }
+
     /** Returns the size of the current message in wire form. */
     public int sizeBytes() {
         return head.readableBytes() + bodyBytes;
@@ -94,7 +100,7 @@ public final class StoredForm {
         batch.copyBytes(Metadata.PRODUCER_NAME, origin, Metadata.PRODUCER_NAME);
         origin.number(Metadata.SEQUENCE, own.number(layout.sequence(), batch.number(Metadata.SEQUENCE) + index));
         batch.copyNumber(Metadata.PUBLISH_TIME, origin, Metadata.PUBLISH_TIME);
-        String key = keyOf(own, layout);
+        key = keyOf(own, layout);
         boolean isOwnKey = !key.isEmpty() && !own.has(layout.orderingKey());
         if (!isOwnKey || !key.equals(own.text(layout.key()))) {
             own.copyBytes(layout.key(), origin, PLAIN.key());

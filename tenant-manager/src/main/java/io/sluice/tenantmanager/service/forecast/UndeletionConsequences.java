@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service.forecast;
 
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
@@ -65,6 +66,9 @@ record UndeletionConsequences(Surveys surveys) {
             }
             return List.of(
                     part.queue().form() == GroupForm.STREAM
+                                    && QueueSurvey.subscriptionTtlMs(
+                                                    part.queue().options())
+                                            == 0
                             ? Consequence.note(
                                     subject + "has missed " + messages + " that the stream no longer retains")
                             : Consequence.loss(

@@ -309,11 +309,11 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 : HarmVerdict.HARMLESS;
     }
 
-    /** Judges a shorter TTL or maximum age. The age of a message counts from the end of its delay, as the TTL does. */
     private boolean isSubscriptionTtl() {
         return option == QueueOption.TTL_MS && after.get(QueueOption.FORM) == GroupForm.STREAM;
     }
 
+    /** Judges a shorter TTL or maximum age. The age of a message counts from the end of its delay, as the TTL does. */
     private HarmVerdict age(Use use) {
         long lifeMs = isSubscriptionTtl() ? QueueSurvey.subscriptionTtlMs(after) : QueueSurvey.lifeMs(after);
         long waitedMs = use.load.peak(QueuePast.Point::oldestAgeMs);

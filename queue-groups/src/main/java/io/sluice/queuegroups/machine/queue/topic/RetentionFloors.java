@@ -89,14 +89,19 @@ public record RetentionFloors(TopicSubscriptions subscriptions, TopicMessageList
                 .sum();
     }
 
-    /** Returns how many messages that the slowest durable subscription needs have entered by that time. */
+    /**
+     * Returns how many messages that the slowest durable subscription needs have entered by that time. Without
+     * {@code keepUnacked} there are no floors, so the slowest cursor counts.
+     */
     public long countHeldBy(long timeMs) {
         return lists.readOnly().stream()
-                .filter(list -> list.retains() && list.extras.lowestSubscriptionFloor() < list.ready.end())
-                .mapToLong(list -> Math.max(
-                        0,
-                        countBefore(list, list.ready.positionAt(timeMs + 1))
-                                - countBefore(list, list.extras.lowestSubscriptionFloor())))
+                .filter(TopicMessageList::retains)
+                .mapToLong(list -> {
+                    long passed = list.definition().keepsUnacked()
+                            ? countBefore(list, list.extras.lowestSubscriptionFloor())
+                            : list.ready.messages() - list.ready.unreadCount();
+                    return Math.max(0, countBefore(list, list.ready.positionAt(timeMs + 1)) - passed);
+                })
                 .sum();
     }
 

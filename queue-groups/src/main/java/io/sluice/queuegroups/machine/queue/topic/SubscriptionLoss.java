@@ -30,15 +30,20 @@ final class SubscriptionLoss {
     /**
      * Returns the greater of two estimates: the expired messages, and those over the limits. They are not added, since
      * both are usually the oldest messages. For a stream, it returns the number of offsets from the saved cursor to the
-     * head, including gaps.
+     * first message that is retained and within the TTL, including gaps.
      *
      * @param list the list that the subscription would read, or null if it would get a new one
      */
     long count(@Nullable TopicMessageList list, long nowMs) {
         if (topic.isStream()) {
-            return list == null ? 0 : Math.max(0, list.ready.headPosition() - softDeleted.cursor.position());
+            return list == null ? 0 : Math.max(0, firstDeliverable(list, nowMs) - softDeleted.cursor.position());
         }
         return Math.max(expired(nowMs), overflowing(list));
+    }
+
+    private long firstDeliverable(TopicMessageList list, long nowMs) {
+        long ttlMs = QueueSurvey.subscriptionTtlMs(topic.options());
+        return Math.max(list.ready.headPosition(), ttlMs == 0 ? 0 : list.ready.positionAt(nowMs - ttlMs + 1));
     }
 
     private long expired(long nowMs) {
