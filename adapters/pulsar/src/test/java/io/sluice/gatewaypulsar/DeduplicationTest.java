@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.BaseCommand.Type;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
@@ -69,13 +70,17 @@ class DeduplicationTest {
     }
 
     private static byte[] batchOf(String key, long... ids) {
+        return batchOf(id -> key, ids);
+    }
+
+    private static byte[] batchOf(LongFunction<String> keys, long... ids) {
         ByteBuf batch = Unpooled.buffer();
         for (long id : ids) {
             byte[] body = Long.toString(id).getBytes(UTF_8);
             byte[] own = new SingleMessageMetadata()
                     .setPayloadSize(body.length)
                     .setSequenceId(id)
-                    .setPartitionKey(key)
+                    .setPartitionKey(keys.apply(id))
                     .toByteArray();
             batch.writeInt(own.length).writeBytes(own).writeBytes(body);
         }
@@ -129,8 +134,9 @@ class DeduplicationTest {
         assertThat(rig.stored()).containsExactly("0", "5", "2", "7");
     }
 
-    @Test
-    void aRestartedProducerLosesNothingOfABatchByKeyThatItsPredecessorDidNotStore() {
+    @ParameterizedTest
+    @ValueSource(strings = {"b", ""})
+    void aRestartedProducerLosesNothingOfABatchByKeyThatItsPredecessorDidNotStore(String key) {
         connect("orders");
         client.socket.send(
                 WireClient.sendFrame(WireClient.metadata(5).setNumMessagesInBatch(2), batchOf("a", 0, 5), 0));
@@ -138,7 +144,7 @@ class DeduplicationTest {
 
         connect("orders");
         client.socket.send(
-                WireClient.sendFrame(WireClient.metadata(7).setNumMessagesInBatch(2), batchOf("b", 2, 7), 0));
+                WireClient.sendFrame(WireClient.metadata(7).setNumMessagesInBatch(2), batchOf(key, 2, 7), 0));
         assertThat(rig.stored()).containsExactly("0", "5", "2", "7");
     }
 
@@ -151,8 +157,9 @@ class DeduplicationTest {
         client.socket.close();
 
         connect("orders");
-        client.socket.send(WireClient.sendFrame(
-                WireClient.metadata(isJava ? 6 : 12).setNumMessagesInBatch(3), batchOf(6, 9, 12), isJava ? 12 : 0));
+        byte[] batch = batchOf(id -> isJava ? "" : "key-" + id, 6, 9, 12);
+        MessageMetadata metadata = WireClient.metadata(isJava ? 6 : 12).setNumMessagesInBatch(3);
+        client.socket.send(WireClient.sendFrame(metadata, batch, isJava ? 12 : 0));
         assertThat(rig.stored()).containsExactly("9", "12");
         assertThat(reconnect()).isEqualTo(12);
     }

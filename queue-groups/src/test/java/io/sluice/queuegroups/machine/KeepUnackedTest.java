@@ -154,8 +154,9 @@ class KeepUnackedTest {
     @Test
     void theForecastOfATtlCountsTheBacklogAlsoBeforeKeepUnackedIsSet() {
         define(QueueOptions.DEFAULT.with(Map.of("form", "stream", "maxMessages", 100)));
+        clients.subscribe(QUEUE, 0, new SubscriptionSpec("reader", "", false));
         publish(2);
-        absent("absent");
+        join("busy", 2);
         publish(3);
         clients.pass(AGE_MS);
         publish(1);

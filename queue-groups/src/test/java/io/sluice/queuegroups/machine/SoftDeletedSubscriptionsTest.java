@@ -495,4 +495,21 @@ class SoftDeletedSubscriptionsTest {
         publish(1);
         assertThat(active().get(0).lag()).isEqualTo(2);
     }
+
+    @Test
+    void theForecastCountsTheUnackedMessagesThatAStreamsTtlWouldSkip() {
+        define("stream", Map.of("keepUnacked", true, "ttlMs", 10_000));
+        Taker busy = join("a", "", 2);
+        publish(3);
+        busy.unsubscribe();
+        long id = delete("a");
+        assertThat(survey("a", id).messages()).isZero();
+
+        clients.pass(11_000);
+        publish(1);
+        assertThat(survey("a", id).messages()).isEqualTo(3);
+        undelete(id, "a");
+        clients.pass(1_000);
+        assertThat(active().getFirst().missed()).isEqualTo(3);
+    }
 }

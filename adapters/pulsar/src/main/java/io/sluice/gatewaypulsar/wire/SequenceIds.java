@@ -14,8 +14,10 @@ public final class SequenceIds {
     private int count;
     private boolean consecutive = true;
 
-    /** The key that all messages have; empty if they have none, or several. */
-    private String onlyKey = "";
+    /** Empty for no key. Messages without a key form a batch by key of their own. */
+    private String firstKey = "";
+
+    private boolean hasSeveralKeys;
 
     /** How many messages from the start of the send have ids up to {@link #inheritedId}. */
     private int replayedCount;
@@ -32,7 +34,8 @@ public final class SequenceIds {
 
     /** @param id of the next message; negative if it has none of its own */
     public void add(long id, String key) {
-        onlyKey = count == 0 || onlyKey.equals(key) ? key : "";
+        firstKey = count == 0 ? key : firstKey;
+        hasSeveralKeys |= !firstKey.equals(key);
         first = count == 0 ? id : first;
         consecutive &= id >= 0 && id - count == first;
         replayedCount += replayedCount == count && id >= 0 && id <= inheritedId ? 1 : 0;
@@ -51,7 +54,7 @@ public final class SequenceIds {
     /** Returns how many messages from the start of the send are duplicates, if that is the highest earlier id. */
     public int duplicateCount(long lastId) {
         // Only a batch in the order of sending has both its first and its last id in its command.
-        int replayed = onlyKey.isEmpty() || (sequence == first && highest > sequence) ? replayedCount : 0;
+        int replayed = hasSeveralKeys || (sequence == first && highest > sequence) ? replayedCount : 0;
         if (!consecutive && replayed > 0 && lastId == inheritedId) {
             return replayed;
         } else if (highestId() <= lastId) {

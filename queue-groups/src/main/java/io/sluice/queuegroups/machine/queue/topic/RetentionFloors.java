@@ -90,16 +90,23 @@ public record RetentionFloors(TopicSubscriptions subscriptions, TopicMessageList
     }
 
     /**
-     * Returns how many messages that the slowest durable subscription needs have entered by that time. Without
-     * {@code keepUnacked} there are no floors, so the slowest cursor counts.
+     * Returns how many messages that the slowest durable subscription needs have entered by that time. It does not use
+     * the floors, since one change can set both the TTL and {@code keepUnacked}. Changes nothing.
      */
     public long countHeldBy(long timeMs) {
+        Map<Long, Long> lowestByList = new TreeMap<>();
+        for (TopicSubscription each : subscriptions.readOnly()) {
+            if (each.isDurable()) {
+                lowestByList.merge(each.list.id, each.listCursor().position(), Math::min);
+                if (!each.isDormant()) {
+                    each.subscription().forEachRun(run -> lowestByList.merge(each.list.id, run.position(), Math::min));
+                }
+            }
+        }
         return lists.readOnly().stream()
                 .filter(TopicMessageList::retains)
                 .mapToLong(list -> {
-                    long passed = list.definition().keepsUnacked()
-                            ? countBefore(list, list.extras.lowestSubscriptionFloor())
-                            : list.ready.messages() - list.ready.unreadCount();
+                    long passed = countBefore(list, lowestByList.getOrDefault(list.id, NONE));
                     return Math.max(0, countBefore(list, list.ready.positionAt(timeMs + 1)) - passed);
                 })
                 .sum();

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue.topic;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
+import io.sluice.queuegroups.machine.subscription.WaitingRun;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,20 +31,26 @@ final class SubscriptionLoss {
     /**
      * Returns the greater of two estimates: the expired messages, and those over the limits. They are not added, since
      * both are usually the oldest messages. For a stream, it returns the number of offsets from the saved cursor to the
-     * first message that is retained and within the TTL, including gaps.
+     * first message that is retained and within the TTL, including gaps, and the unacked messages beyond the TTL.
      *
      * @param list the list that the subscription would read, or null if it would get a new one
      */
     long count(@Nullable TopicMessageList list, long nowMs) {
         if (topic.isStream()) {
-            return list == null ? 0 : Math.max(0, firstDeliverable(list, nowMs) - softDeleted.cursor.position());
+            return list == null ? 0 : skipped(list, nowMs);
         }
         return Math.max(expired(nowMs), overflowing(list));
     }
 
-    private long firstDeliverable(TopicMessageList list, long nowMs) {
+    private long skipped(TopicMessageList list, long nowMs) {
         long ttlMs = QueueSurvey.subscriptionTtlMs(topic.options());
-        return Math.max(list.ready.headPosition(), ttlMs == 0 ? 0 : list.ready.positionAt(nowMs - ttlMs + 1));
+        long firstAlive = ttlMs == 0 ? 0 : list.ready.positionAt(nowMs - ttlMs + 1);
+        long unread = Math.max(list.ready.headPosition(), firstAlive) - softDeleted.cursor.position();
+        long unacked = softDeleted.requeued.stream()
+                .map(WaitingRun::run)
+                .mapToLong(run -> Math.clamp(firstAlive - run.position(), 0, run.count()))
+                .sum();
+        return Math.max(0, unread) + unacked;
     }
 
     private long expired(long nowMs) {

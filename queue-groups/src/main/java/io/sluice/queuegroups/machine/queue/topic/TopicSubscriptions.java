@@ -90,6 +90,11 @@ public final class TopicSubscriptions {
         return byId.all();
     }
 
+    /** Returns all subscriptions for a caller that does not change them. */
+    Collection<TopicSubscription> readOnly() {
+        return byId.readOnly();
+    }
+
     /** Returns how many subscriptions count against the tenant's quota. That is 0 in a sibling group. */
     public int quotaCount() {
         return parts.context().quotaCount(totalWeight);
