@@ -38,6 +38,7 @@ final class DocumentsTest {
             "Net.WriteTimeout",
             "ProduceRequestTimeout",
             "ClientID",
+            "DefaultMQAdminExt",
             "TransactionAbortableException",
             "UnknownProducerIdException",
             "WriteTimeout");
