@@ -158,7 +158,7 @@ class KeepUnackedIT {
         publishAll();
         assertThat(admin("PATCH", QUEUE + "?dryRun=true", "{'ttlMs':1000}").encode())
                 .contains(COUNT + " messages", "time to live of 1000 ms");
-        admin("DELETE", QUEUE + "/subscriptions/audit?force=true", "");
+        admin("DELETE", QUEUE + "/subscriptions/audit", "");
         admin("PATCH", QUEUE + "?force=true", "{'ttlMs':1,'maxMessages':1000}");
         Eventually.passes(() -> assertThat(admin("POST", QUEUE + "/subscriptions/audit/undelete?dryRun=true", "")
                         .encode())
