@@ -123,7 +123,7 @@ public final class ConsumerGroupCommand extends CommandGroup {
         if (group.path("memberDetails") instanceof ArrayNode members && !members.isEmpty()) {
             printer.appendTable("State: " + group.path("state").asText(), members, MEMBERS);
         } else if (!admin.printsJson()) {
-            printer.line(group, "Members: " + Printer.text(group.path("members")));
+            admin.say("Members: " + Printer.text(group.path("members")));
         }
     }
 
