@@ -234,7 +234,15 @@ final class GridTlsIT {
 
         TestCertificates.replace(files, ours.issue("n3"));
         Eventually.holds("three members", () -> first.gridSize() == 3 && refused.gridSize() == 3);
-        assertCallsPass(List.of(first.grid(), second.grid(), refused.grid()));
+        List<HazelcastInstance> members = List.of(first.grid(), second.grid(), refused.grid());
+        // Hazelcast lists the new member before the merge has ended, and promises no consistent reads until then.
+        Eventually.holds("the end of the merge", () -> members.stream().allMatch(GridTlsIT::isSettled));
+        assertCallsPass(members);
+    }
+
+    private static boolean isSettled(HazelcastInstance member) {
+        return member.getCluster().getMembers().size() == 3
+                && member.getPartitionService().isClusterSafe();
     }
 
     /** Values of many TLS records, in every direction. */

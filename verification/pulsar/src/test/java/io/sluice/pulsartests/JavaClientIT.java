@@ -12,6 +12,7 @@ import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -368,7 +369,9 @@ class JavaClientIT {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(example.waitFor(90, SECONDS)).isTrue();
+            assertThat(example.waitFor(90, SECONDS))
+                    .as("the end of the example, which printed: %s", Files.readString(output))
+                    .isTrue();
         } finally {
             example.destroyForcibly();
         }
