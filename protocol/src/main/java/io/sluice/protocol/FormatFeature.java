@@ -409,7 +409,8 @@ public enum FormatFeature {
     TENANT_FORMATS(7),
     /**
      * For tenants that are created from now on, RocketMQ's {@code consumeFromWhere} and {@code defaultTopicQueueNums}
-     * are effective. A coordinator stores the first offsets of a new consumer group, and its missing topics.
+     * are effective, and message ids have a tag of their topic. A coordinator stores the first offsets of a new
+     * consumer group, and its missing topics.
      */
     ROCKETMQ_DEFAULTS(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */

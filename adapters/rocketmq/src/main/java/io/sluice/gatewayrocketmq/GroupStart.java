@@ -21,14 +21,11 @@ import java.util.stream.IntStream;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class GroupStart {
-    /** RocketMQ too gives a new consumer group the messages that were sent just before it joined. */
+    /** Nobody is surprised if a new consumer group gets the messages that were sent just before it joined. */
     private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(1);
 
     /** Less than the wait for a heartbeat, which must not fail because of a partition. */
     private static final int PLACE_WAIT_MS = 2_000;
-
-    /** A consumer's start returns if its heartbeat fails, and the next one follows 30 s later. */
-    private static final long LATE_MS = 2_000;
 
     /** Limits how far back a client's slow clock can move its start. */
     private static final long MAX_LATE_MS = TimeUnit.MINUTES.toMillis(5);
@@ -53,7 +50,7 @@ final class GroupStart {
     private boolean isPush;
 
     /**
-     * @param sinceMs when the consumer has subscribed
+     * @param sinceMs the first millisecond after the consumer has subscribed
      * @param done whether the group's first offsets are in place. It never fails
      */
     private record Placing(long sinceMs, Future<Boolean> done) {}
@@ -73,8 +70,8 @@ final class GroupStart {
     }
 
     /**
-     * Commits the ends of the topics that are new to a group which begins there. A consumer's start waits for its
-     * heartbeat, but not for its partitions. So it would skip the next sends if it looked for the ends by itself.
+     * Commits the ends of the topics that are new to a group which begins there. A consumer's start does not wait for
+     * its partitions. So it would skip the next sends if it looked for the ends by itself.
      *
      * @return completes in time for the heartbeat's response, and never fails
      */
@@ -101,17 +98,19 @@ final class GroupStart {
         return Future.all(placed.values().stream().map(Placing::done).toList()).mapEmpty();
     }
 
-    /** Until its first rebalance, the version of a subscription is the client's time of subscribing. */
+    /**
+     * Until its first rebalance, the version of a subscription is the client's time of subscribing. That time counts,
+     * since a consumer's start also returns if its heartbeat fails, or if another heartbeat is under way.
+     */
     private Placing place(String name, JsonBody subscription) {
         long nowMs = link.loop.node.nowMs().getAsLong();
         long subscribedMs =
                 subscription.json().getValue("subVersion") instanceof Number time ? time.longValue() : nowMs;
-        boolean isLate = subscribedMs < nowMs - LATE_MS;
-        long sinceMs = isLate ? Math.max(subscribedMs, nowMs - MAX_LATE_MS) : nowMs;
-        return new Placing(sinceMs, placeAtEnd(name, isLate ? sinceMs : StreamReader.NO_TIME));
+        long sinceMs = Math.clamp(subscribedMs, nowMs - MAX_LATE_MS, nowMs) + 1;
+        return new Placing(sinceMs, placeAtEnd(name, sinceMs));
     }
 
-    /** @param timeMs for the ends as of that time, or {@link StreamReader#NO_TIME} for the present ones */
+    /** @param timeMs for the ends as of that time */
     private Future<Boolean> placeAtEnd(String name, long timeMs) {
         Topic topic = topics.streamOf(Topics.queueOf(name));
         if (topic == null) {
@@ -171,7 +170,7 @@ final class GroupStart {
      */
     Future<OptionalLong> in(Topic topic, int partition, boolean hasStarted) {
         if (!topics.followsDefaults()) {
-            return ofOlderTenant(topic, partition);
+            return atZero(topic, partition);
         }
         boolean isRetry = Topics.isRetry(topic.name());
         if (isPush && !isRetry && startsAtTime) {
@@ -195,14 +194,15 @@ final class GroupStart {
             }
             return Future.succeededFuture(OptionalLong.empty());
         }
-        return Offsets.find(link, topic, partition, /* timeMs= */ 0)
-                .map(first -> isNewer || (first.firstOffset() <= 1 && !isOld(first))
-                        ? OptionalLong.of(first.firstOffset() - 1)
-                        : OptionalLong.empty());
+        // A pull consumer commits nothing in an idle partition, so it would choose a later end at each restart.
+        return isNewer
+                ? Offsets.find(link, topic, partition, StreamReader.NO_TIME)
+                        .map(place -> OptionalLong.of(place.firstOffset() - 1))
+                : atZero(topic, partition);
     }
 
     /** Returns 0 while the partition has its first message, and reports a group that would rather skip old ones. */
-    private Future<OptionalLong> ofOlderTenant(Topic topic, int partition) {
+    private Future<OptionalLong> atZero(Topic topic, int partition) {
         return Offsets.find(link, topic, partition, StreamReader.NO_TIME).map(place -> {
             boolean hasFirst = place.firstOffset() <= 1;
             if (hasFirst && place.stableOffset() > 1 && startsAtEnd && !Topics.isRetry(topic.name())) {

@@ -88,9 +88,9 @@ record Lookups(RocketLink link, Topics topics, MessageCodec codec) {
 
     private Future<Pulled> at(Topic topic, long number) {
         Position position = Position.of(number);
-        boolean isInTopic = position.number() == number
-                && position.retry() == Topics.isRetry(topic.name())
-                && position.partition() < topic.partitions();
+        boolean isInTopic =
+                topic.position(position.partition(), position.offset()).number() == number
+                        && position.partition() < topic.partitions();
         Future<List<Pulled>> read = isInTopic
                 ? new TopicScan(link, topic, any -> true, /* maxCount= */ 1).at(position)
                 : Future.succeededFuture(List.of());
@@ -98,8 +98,9 @@ record Lookups(RocketLink link, Topics topics, MessageCodec codec) {
             if (found.isEmpty()) {
                 throw new Declined(
                         ResponseCode.SYSTEM_ERROR,
-                        "topic " + topic.name() + " has no message at an offsetMsgId. Sluice does not support that id"
-                                + " for delayed, transactional and retried messages: look them up by their msgId");
+                        "topic " + topic.name() + " has no message at an offsetMsgId. Check the topic."
+                                + " Sluice does not support that id for"
+                                + " delayed, transactional and retried messages: look them up by their msgId");
             }
             return found.getFirst();
         });

@@ -10,7 +10,6 @@ import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
 import io.sluice.gatewayrocketmq.wire.MessageProperties;
-import io.sluice.gatewayrocketmq.wire.Position;
 import io.sluice.gatewayrocketmq.wire.RocketMessage;
 import io.sluice.gatewayrocketmq.wire.StoredForm;
 import io.sluice.protocol.MessageFormat;
@@ -99,7 +98,7 @@ final class PulledMessages implements StreamReader.Sink {
 
     private void add(ByteBuffer messages, int at, long offset, long publishedMs) {
         Topic topic = wanted.topic;
-        long position = new Position(Topics.isRetry(topic.name()), wanted.partition, offset).number();
+        long position = topic.position(wanted.partition, offset).number();
         found.add(new Pulled(
                 StoredForm.read(messages, at, publishedMs, () -> MessageCodec.hex(topic.id(), position), room),
                 new MessageCodec.Place(topic.name(), wanted.partition, offset, position, publishedMs)));

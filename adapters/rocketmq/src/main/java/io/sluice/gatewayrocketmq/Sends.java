@@ -12,7 +12,6 @@ import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
 import io.sluice.gatewayrocketmq.wire.MessageProperties;
-import io.sluice.gatewayrocketmq.wire.Position;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.gatewayrocketmq.wire.RocketMessage;
@@ -230,7 +229,7 @@ final class Sends {
         return append(topic, partition, messages, target.oneWay).map(offset -> {
             StringJoiner ids = new StringJoiner(",");
             for (int i = 0; i < count; i++) {
-                ids.add(codec.id(new Position(Topics.isRetry(topic.name()), partition, offset + i).number()));
+                ids.add(codec.id(topic.position(partition, offset + i).number()));
             }
             fields.put("msgId", ids.toString());
             fields.put("queueOffset", Long.toString(offset));

@@ -2,6 +2,7 @@ package io.sluice.gatewayrocketmq;
 
 import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.gatewayrocketmq.wire.Position;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.Partitions;
@@ -13,13 +14,23 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A stream as a topic, at one moment. RocketMQ calls a partition a queue. Immutable. */
-record Topic(String name, TenantView tenant, String home, String queue, QueueView first) {
+/**
+ * A stream as a topic, at one moment. RocketMQ calls a partition a queue. Immutable.
+ *
+ * @param hasTaggedIds is false in a tenant that is older than format 7, whose messages must keep their ids
+ */
+record Topic(String name, TenantView tenant, String home, String queue, QueueView first, boolean hasTaggedIds) {
     private static final Pattern QUEUES_LABEL = Pattern.compile("([1-9][0-9]{0,2})/([0-9]{1,3})");
 
     /** Returns an id that changes when the topic is created again. */
     long id() {
         return first.lastingId();
+    }
+
+    /** @param offset from 0 */
+    Position position(int partition, long offset) {
+        return new Position(
+                Topics.isRetry(name), partition, offset, hasTaggedIds ? Position.tagOf(id()) : Position.NO_TAG);
     }
 
     int partitions() {

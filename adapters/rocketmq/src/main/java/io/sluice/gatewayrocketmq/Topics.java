@@ -171,7 +171,7 @@ final class Topics {
                     ErrorCode.NOT_FOUND,
                     "queue " + home + "/" + queue + " is not a stream: change its form, or choose another topic");
         }
-        return new Topic(name, tenant, home, queue, first);
+        return new Topic(name, tenant, home, queue, first, followsDefaults());
     }
 
     Topic get(String name) {
@@ -208,7 +208,7 @@ final class Topics {
             return null;
         }
         String alias = first.options().get(QueueOption.ALIAS);
-        return new Topic(alias.isEmpty() ? queue : alias, tenant, home, queue, first);
+        return new Topic(alias.isEmpty() ? queue : alias, tenant, home, queue, first, followsDefaults());
     }
 
     /** Creates a missing topic if the key may manage it. The futures for one name complete in order. */

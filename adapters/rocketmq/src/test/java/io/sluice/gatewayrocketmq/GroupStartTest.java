@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where a consumer group begins in a partition that has no offset. */
 class GroupStartTest {
@@ -65,14 +67,15 @@ class GroupStartTest {
         rig.nowMs += ms;
     }
 
-    @Test
-    void aConsumerWhoseFirstHeartbeatFailedGetsWhatWasSentSinceItSubscribed() {
+    @ParameterizedTest
+    @ValueSource(ints = {200, 20_000})
+    void aConsumerWhoseHeartbeatIsLateGetsWhatWasSentSinceItSubscribed(int stepMs) {
         producer.send("old");
-        pass(20_000);
+        pass(stepMs);
         producer.send("new");
         producer.send("new", "queueId=1");
-        pass(20_000);
-        subscribedAgoMs = 30_000;
+        pass(stepMs);
+        subscribedAgoMs = stepMs * 3L / 2;
 
         RocketRig.Client late = join(0, PUSH, "LAST_OFFSET", "t");
         assertThat(List.of(offset(late), offset(late, "queueId=1"))).containsExactly("1", "0");
@@ -177,13 +180,16 @@ class GroupStartTest {
     }
 
     @Test
-    void aPullConsumerDecidesByItselfUnlessAllMessagesAreRecent() {
+    void aPullConsumerBeginsAtZeroAndIsToldIfThatMessageIsOld() {
         producer.send("first");
         RocketRig.Client client = join(0, PULL, "LAST_OFFSET", "t");
         assertThat(offset(client)).isEqualTo("0");
+        assertThat(rig.node.ignoredSettings()).isEmpty();
         rig.nowMs += 120_000;
 
-        assertThat(List.of(offset(client), offset(client, "queueId=1"))).containsExactly(CLIENT_DECIDES, "0");
+        assertThat(List.of(offset(client), offset(client, "queueId=1"))).containsOnly("0");
+        rig.node.passEverywhere(50);
+        assertThat(rig.node.ignoredSettings()).hasSize(1);
     }
 
     @Test

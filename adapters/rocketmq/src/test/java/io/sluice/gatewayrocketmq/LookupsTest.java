@@ -3,6 +3,7 @@ package io.sluice.gatewayrocketmq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gatewayrocketmq.wire.Position;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -66,6 +67,33 @@ class LookupsTest {
         for (long other : List.of(position + 1, -1L, Long.MAX_VALUE)) {
             assertThat(view("offset=" + other).getRemark()).contains("no message at", "by their msgId");
         }
+    }
+
+    @Test
+    void theOffsetIdOfAnotherTopicFindsNothing() {
+        client.send("a");
+        String id = client.send("b", "topic=other").getExtFields().get("msgId");
+        String offset = "offset=" + Long.parseLong(id.substring(16), 16);
+
+        assertThat(RocketRig.texts(view(offset, "topic=other"))).containsExactly("b");
+        assertThat(view(offset).getRemark()).contains("no message at", "Check the topic");
+    }
+
+    @Test
+    void anOlderTenantKeepsItsOffsetIds() {
+        rig.node.tenants.createdFormat = 6;
+        client.send("a", "queueId=1");
+
+        assertThat(client.send("b", "queueId=1").getExtFields().get("msgId")).endsWith("0010000000000001");
+        assertThat(RocketRig.texts(view("offset=" + 0x10000000000001L))).containsExactly("b");
+    }
+
+    @Test
+    void aLargeOffsetDisplacesTheTag() {
+        Position last = new Position(true, 255, (1L << 38) - 1, Position.tagOf(16_382));
+        assertThat(Position.of(last.number())).isEqualTo(last);
+        assertThat(Position.of(new Position(true, 255, 1L << 38, 7).number()))
+                .isEqualTo(new Position(true, 255, 1L << 38, Position.NO_TAG));
     }
 
     private RemotingCommand view(String... fields) {

@@ -55,7 +55,9 @@ class SendAndPullTest {
         assertThat(both).hasSize(2);
         assertThat(MessageDecoder.decodeMessageId(id).getOffset())
                 .isEqualTo(both.get(1).getCommitLogOffset());
-        assertThat(Position.of(both.get(1).getCommitLogOffset())).isEqualTo(new Position(false, 1, 1));
+        assertThat(Position.of(both.get(1).getCommitLogOffset()))
+                .extracting(Position::retry, Position::partition, Position::offset)
+                .containsExactly(false, 1, 1L);
     }
 
     @Test
