@@ -205,7 +205,9 @@ final class GroupStart {
     private Future<OptionalLong> atZero(Topic topic, int partition) {
         return Offsets.find(link, topic, partition, StreamReader.NO_TIME).map(place -> {
             boolean hasFirst = place.firstOffset() <= 1;
-            if (hasFirst && place.stableOffset() > 1 && startsAtEnd && !Topics.isRetry(topic.name())) {
+            // A pull consumer with assigned queues can ask before its first heartbeat.
+            boolean maySkip = startsAtEnd || topics.followsDefaults();
+            if (hasFirst && place.stableOffset() > 1 && maySkip && !Topics.isRetry(topic.name())) {
                 Offsets.find(link, topic, partition, /* timeMs= */ 0).onSuccess(first -> {
                     if (isOld(first)) {
                         settings.reportStartAtEnd(topic);

@@ -77,7 +77,9 @@ record SendBacks(RocketLink link, Topics topics, Sends sends) {
                                 || id.equals(first.message().property(MessageProperties.UNIQUE_KEY))
                                 || id.endsWith(
                                         MessageCodec.hex(0, position.number()).substring(Long.SIZE / 4));
-                        if (first.place().offset() == position.offset() && hasId) {
+                        boolean isInTopic = position.topicTag() == Position.NO_TAG
+                                || position.topicTag() == Position.tagOf(topic.id());
+                        if (first.place().offset() == position.offset() && hasId && isInTopic) {
                             return first.message();
                         }
                     }

@@ -193,6 +193,16 @@ class GroupStartTest {
     }
 
     @Test
+    void theTenantIsAlsoToldIfAPullConsumerAsksBeforeItsHeartbeat() {
+        producer.send("old");
+        rig.nowMs += 120_000;
+
+        assertThat(offset(rig.connect(0))).isEqualTo("0");
+        rig.node.passEverywhere(50);
+        assertThat(rig.node.ignoredSettings()).hasSize(1);
+    }
+
+    @Test
     void theGroupsOfAnOlderTenantStillBeginAtZero() {
         rig.node.tenants.createdFormat = 6;
         producer.send("old");

@@ -77,6 +77,9 @@ class LookupsTest {
 
         assertThat(RocketRig.texts(view(offset, "topic=other"))).containsExactly("b");
         assertThat(view(offset).getRemark()).contains("no message at", "Check the topic");
+        assertThat(client.ask(RequestCode.CONSUMER_SEND_MSG_BACK, "", "group=g", "originTopic=t", offset)
+                        .getRemark())
+                .contains("send a copy to the retry topic");
     }
 
     @Test
