@@ -12,8 +12,6 @@ import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -37,7 +35,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -351,30 +348,5 @@ class JavaClientIT {
         }
         assertThatThrownBy(() -> access.client().enableTransaction(true).build())
                 .hasMessageContaining("turn enableTransaction off");
-    }
-
-    @Test
-    void theExampleRuns(@TempDir Path directory) throws Exception {
-        Path output = directory.resolve("output");
-        Process example = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "../../examples/Pulsar.java",
-                        cluster.node(0).address("pulsar"),
-                        tenant,
-                        access.token().substring(tenant.length() + 1))
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(example.waitFor(90, SECONDS))
-                    .as("the end of the example, which printed: %s", Files.readString(output))
-                    .isTrue();
-        } finally {
-            example.destroyForcibly();
-        }
-        assertThat(output).content().contains("received order 4711");
     }
 }

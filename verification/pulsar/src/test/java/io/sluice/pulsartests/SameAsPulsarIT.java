@@ -14,9 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Seeded scripts get from a tenant of the default plan what they get from Pulsar. */
 @Timeout(900)
+@Isolated("its scripts run side by side, and some must act before a delay ends")
 @ExtendWith(SluiceExtension.class)
 final class SameAsPulsarIT {
     private static final List<Difference> DIFFERENCES = List.of(
