@@ -409,7 +409,7 @@ public enum FormatFeature {
     TENANT_FORMATS(7),
     /**
      * For tenants that are created from now on, RocketMQ's {@code consumeFromWhere} and {@code defaultTopicQueueNums}
-     * are effective, and message ids have a tag of their topic. A coordinator stores the first offsets of a new
+     * are effective, and message ids have a hash of their topic. A coordinator stores the first offsets of a new
      * consumer group, and its missing topics.
      */
     ROCKETMQ_DEFAULTS(7),

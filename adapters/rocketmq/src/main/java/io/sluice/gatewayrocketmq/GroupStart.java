@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class GroupStart {
-    /** Nobody is surprised if a new consumer group gets the messages that were sent just before it joined. */
+    /** A start at offset 0 is reported only if that message is older than this. */
     private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(1);
 
     /** Less than the wait for a heartbeat, which must not fail because of a partition. */
@@ -177,15 +177,17 @@ final class GroupStart {
             return Future.succeededFuture(OptionalLong.empty());
         }
         Placing placing = placed.get(topic.name());
-        // Such a partition may be newer than the group, so none of its messages may be skipped.
-        boolean isNewer = isRetry || hasStarted || (placing != null && Boolean.TRUE.equals(placing.done.result()));
-        if (placing != null && !isNewer) {
+        if (isRetry || hasStarted || (placing != null && Boolean.TRUE.equals(placing.done.result()))) {
+            // Such a partition may be newer than the group, so none of its messages may be skipped.
+            return Offsets.find(link, topic, partition, StreamReader.NO_TIME)
+                    .map(place -> OptionalLong.of(place.firstOffset() - 1));
+        } else if (placing != null) {
             // The heartbeat has failed to place the group. The present end would skip what was sent since.
             return Offsets.find(link, topic, partition, placing.sinceMs).map(end -> {
                 reportSkipped(topic, "queue " + partition + " of ", List.of(end), placing.sinceMs);
                 return OptionalLong.of(endOf(end, placing.sinceMs) - 1);
             });
-        } else if (isPush && !isNewer) {
+        } else if (isPush) {
             if (startsAtEnd) {
                 // The heartbeat has not placed the group, so the client will look for the end by itself.
                 Offsets.find(link, topic, partition, StreamReader.NO_TIME)
@@ -195,10 +197,7 @@ final class GroupStart {
             return Future.succeededFuture(OptionalLong.empty());
         }
         // A pull consumer commits nothing in an idle partition, so it would choose a later end at each restart.
-        return isNewer
-                ? Offsets.find(link, topic, partition, StreamReader.NO_TIME)
-                        .map(place -> OptionalLong.of(place.firstOffset() - 1))
-                : atZero(topic, partition);
+        return atZero(topic, partition);
     }
 
     /** Returns 0 while the partition has its first message, and reports a group that would rather skip old ones. */
@@ -206,8 +205,8 @@ final class GroupStart {
         return Offsets.find(link, topic, partition, StreamReader.NO_TIME).map(place -> {
             boolean hasFirst = place.firstOffset() <= 1;
             // A pull consumer with assigned queues can ask before its first heartbeat.
-            boolean maySkip = startsAtEnd || topics.followsDefaults();
-            if (hasFirst && place.stableOffset() > 1 && maySkip && !Topics.isRetry(topic.name())) {
+            boolean mayWantEnd = startsAtEnd || topics.followsDefaults();
+            if (hasFirst && place.stableOffset() > 1 && mayWantEnd && !Topics.isRetry(topic.name())) {
                 Offsets.find(link, topic, partition, /* timeMs= */ 0).onSuccess(first -> {
                     if (isOld(first)) {
                         settings.reportStartAtEnd(topic);

@@ -98,9 +98,9 @@ record Lookups(RocketLink link, Topics topics, MessageCodec codec) {
             if (found.isEmpty()) {
                 throw new Declined(
                         ResponseCode.SYSTEM_ERROR,
-                        "topic " + topic.name() + " has no message at an offsetMsgId. Check the topic."
-                                + " Sluice does not support that id for"
-                                + " delayed, transactional and retried messages: look them up by their msgId");
+                        "topic " + topic.name() + " has no message at an offsetMsgId. Check the topic. Sluice does not"
+                                + " support that id for delayed, transactional and retried messages: look them up by"
+                                + " their msgId");
             }
             return found.getFirst();
         });

@@ -77,8 +77,8 @@ record SendBacks(RocketLink link, Topics topics, Sends sends) {
                                 || id.equals(first.message().property(MessageProperties.UNIQUE_KEY))
                                 || id.endsWith(
                                         MessageCodec.hex(0, position.number()).substring(Long.SIZE / 4));
-                        boolean isInTopic = position.topicTag() == Position.NO_TAG
-                                || position.topicTag() == Position.tagOf(topic.id());
+                        boolean isInTopic = position.topicHash() == Position.NO_HASH
+                                || position.topicHash() == Position.hashOf(topic.id());
                         if (first.place().offset() == position.offset() && hasId && isInTopic) {
                             return first.message();
                         }

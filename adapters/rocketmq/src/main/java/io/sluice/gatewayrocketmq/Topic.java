@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 /**
  * A stream as a topic, at one moment. RocketMQ calls a partition a queue. Immutable.
  *
- * @param hasTaggedIds is false in a tenant that is older than format 7, whose messages must keep their ids
+ * @param hasHashInIds is false in a tenant that is older than format 7, whose messages must keep their ids
  */
-record Topic(String name, TenantView tenant, String home, String queue, QueueView first, boolean hasTaggedIds) {
+record Topic(String name, TenantView tenant, String home, String queue, QueueView first, boolean hasHashInIds) {
     private static final Pattern QUEUES_LABEL = Pattern.compile("([1-9][0-9]{0,2})/([0-9]{1,3})");
 
     /** Returns an id that changes when the topic is created again. */
@@ -30,7 +30,7 @@ record Topic(String name, TenantView tenant, String home, String queue, QueueVie
     /** @param offset from 0 */
     Position position(int partition, long offset) {
         return new Position(
-                Topics.isRetry(name), partition, offset, hasTaggedIds ? Position.tagOf(id()) : Position.NO_TAG);
+                Topics.isRetry(name), partition, offset, hasHashInIds ? Position.hashOf(id()) : Position.NO_HASH);
     }
 
     int partitions() {

@@ -92,11 +92,11 @@ class LookupsTest {
     }
 
     @Test
-    void aLargeOffsetDisplacesTheTag() {
-        Position last = new Position(true, 255, (1L << 38) - 1, Position.tagOf(16_382));
+    void aLargeOffsetDisplacesTheHash() {
+        Position last = new Position(true, 255, (1L << 38) - 1, Position.hashOf(16_382));
         assertThat(Position.of(last.number())).isEqualTo(last);
         assertThat(Position.of(new Position(true, 255, 1L << 38, 7).number()))
-                .isEqualTo(new Position(true, 255, 1L << 38, Position.NO_TAG));
+                .isEqualTo(new Position(true, 255, 1L << 38, Position.NO_HASH));
     }
 
     private RemotingCommand view(String... fields) {
