@@ -419,7 +419,9 @@ public enum FormatFeature {
      * Sorting into lanes, redrives and other work of a node pause at the tenant's heap limit. Turning lanes off ends
      * their sorting.
      */
-    PAUSED_WORK(7);
+    PAUSED_WORK(7),
+    /** A resume token also names the origins of the client's earlier connections. */
+    RESUME_TRAILS(7);
 
     private final int since;
 

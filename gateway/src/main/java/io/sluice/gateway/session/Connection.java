@@ -177,7 +177,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
         link.peer().memory().join(tenantId, loop.weight(tenantId));
         liveness.setMaxSilence(login.silenceMs());
         SessionScope scope = new SessionScope(loop, granted, link, this);
-        session = new Session(scope, granted.earlierOrigin(), loop.pulledSubscriptions);
+        session = new Session(scope, granted.earlierOrigins(), loop.pulledSubscriptions);
         state = State.OPEN;
         identity.setName(login.clientName());
         loop.node().clients().add(granted.welcome().session(), granted.principal(), loop, this);

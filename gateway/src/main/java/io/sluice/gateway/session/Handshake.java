@@ -14,6 +14,7 @@ import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.frame.Features;
 import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Credential;
@@ -91,9 +92,12 @@ final class Handshake {
         }
         TenantFlow flow = loop.tenants.join(principal, connection);
         byte[] resumeToken = link.traits().has(Trait.RESUMABLE) ? login.resumeToken() : new byte[0];
+        List<Long> earlier = ResumeTokens.origins(resumeToken);
+        // Nodes of earlier formats reject a token with several origins.
+        List<Long> trail = FormatFeature.RESUME_TRAILS.isIn(loop.directory().version()) ? earlier : List.of();
         Ticket ticket = loop.node()
                 .tokens()
-                .issue(loop.shards().origin(), principal, () -> loop.execute(connection::abortAsLost));
+                .issue(loop.shards().origin(), trail, principal, () -> loop.execute(connection::abortAsLost));
         AcceptedLogin accepted = new AcceptedLogin(
                 granted,
                 new ConsumerIds(granted.keySeed()),
@@ -101,7 +105,7 @@ final class Handshake {
                 new SessionHeap(loop.node().admission().heap(), principal.tenantId(), link),
                 ticket,
                 loop.node().tokens().find(resumeToken, principal),
-                ResumeTokens.origin(resumeToken),
+                earlier,
                 welcome(login, ticket));
         accepted.heap().clients.add(granted.heapBytes());
         return accepted;

@@ -114,9 +114,9 @@ final class Session implements Operations {
     private int lastHandle;
 
     /**
-     * @param earlierOrigin the packed origin of the connection that this one continues, or null
+     * @param earlierOrigins the packed origins of the connections that this one continues, the latest first
      */
-    Session(SessionScope scope, @Nullable Long earlierOrigin, PulledSubscriptions pulledSubscriptions) {
+    Session(SessionScope scope, List<Long> earlierOrigins, PulledSubscriptions pulledSubscriptions) {
         this.scope = scope;
         this.delayTracker = new ClientDelayTracker(scope, producers);
         this.holds = new SessionHolds(scope, producers, consumers);
@@ -129,7 +129,7 @@ final class Session implements Operations {
         this.partitions = new PartitionNotices(scope);
         this.lookup = new QueueLookup(scope, durabilities);
         this.producing = new SessionProducers(scope, lookup, durabilities, partitions, producers, consumers);
-        this.consuming = new SessionConsumers(scope, lookup, consumers, earlierOrigin);
+        this.consuming = new SessionConsumers(scope, lookup, consumers, earlierOrigins);
         this.hints = scope.clientHas(Features.LEADER_HINTS) ? new LeaderHints(scope, producers, consumers) : null;
     }
 

@@ -44,8 +44,7 @@ final class SessionConsumers implements ConsumerOwner {
     private final QueueLookup lookup;
     private final Handles<ClientConsumer> consumers;
     private final ReturningConsumers returning;
-    /** The packed origin of the connection that this one continues, or null. */
-    private final @Nullable Long earlierOrigin;
+    private final ResumeTrail trail;
     /**
      * Whether a resume has found no consumer in its shard. The grace period is then probably over, so further resumes
      * may no longer exceed the tenant's rate of operations.
@@ -53,12 +52,12 @@ final class SessionConsumers implements ConsumerOwner {
     private boolean resumeMissed;
 
     SessionConsumers(
-            SessionScope scope, QueueLookup lookup, Handles<ClientConsumer> consumers, @Nullable Long earlierOrigin) {
+            SessionScope scope, QueueLookup lookup, Handles<ClientConsumer> consumers, List<Long> earlierOrigins) {
         this.scope = scope;
         this.lookup = lookup;
         this.consumers = consumers;
         this.returning = new ReturningConsumers(scope);
-        this.earlierOrigin = earlierOrigin;
+        this.trail = new ResumeTrail(scope, earlierOrigins);
     }
 
     Future<SubscribeResult> subscribe(
@@ -114,15 +113,13 @@ final class SessionConsumers implements ConsumerOwner {
     }
 
     /**
-     * Takes over a consumer of the earlier connection. Up to a limit per second, a resume may exceed the tenant's rate
+     * Takes over a consumer of an earlier connection. Up to a limit per second, a resume may exceed the tenant's rate
      * of operations, since a refusal could outlast the grace period. Only a merged consumer can be refused for lack of
      * heap, since the client needs its consumers to ack.
      */
     Future<SubscribeResult> resume(String address, int prefetchCount, int prefetchBytes, Resumption from) {
         scope.awaitingTokens.runAllNow();
-        if (earlierOrigin == null
-                || resumeMissed
-                || !scope.flow.operations.chargeResume(SessionScope.OPERATIONS_EACH)) {
+        if (trail.isEmpty() || resumeMissed || !scope.flow.operations.chargeResume(SessionScope.OPERATIONS_EACH)) {
             scope.takeOperations(SessionScope.OPERATIONS_EACH);
         }
         Future<SubscribeResult> taken = takeOver(address, prefetchCount, prefetchBytes, from);
@@ -130,7 +127,7 @@ final class SessionConsumers implements ConsumerOwner {
     }
 
     private Future<SubscribeResult> takeOver(String address, int prefetchCount, int prefetchBytes, Resumption from) {
-        if (earlierOrigin == null || prefetchCount < 1) {
+        if (trail.isEmpty() || prefetchCount < 1) {
             String message = "nothing to resume: CONNECT had no resume token, or RESUME_CONSUMER names no queue;"
                     + " subscribe again";
             throw Refusal.of(ErrorCode.NOT_FOUND, message);
@@ -143,21 +140,23 @@ final class SessionConsumers implements ConsumerOwner {
             throw returning.refuse(from.consumerId(), queue);
         }
         admitConsumer(prefetch);
-        long sender = scope.consumerIds.toSender(earlierOrigin, queue, from.consumerId());
-        // A consumer of one partition is not refused for lack of heap, since the client needs it to ack.
-        long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
-        if (partitioned != null) {
-            admitResumed(from, scope.heap.consumerBytes(address, SubscriptionSpec.NONE, partitioned.size()), bytes);
-            scope.flow.operations.countResumedPartitions(partitioned.size() - 1);
-            return new MergedConsumer(scope, consumers, partitioned, SubscriptionSpec.NONE, prefetch)
-                    .resume(new PartitionResume(earlierOrigin, sender, from, partitioned.size(), returning));
-        }
-        ConsumerSession consumer = new ConsumerSession(scope, this, queue, prefetch, bytes, 0);
-        consumers.addOpening(consumer);
-        Kind kind = merges ? Kind.WHOLE : Kind.UNDESCRIBED;
-        return consumer.takeOver(
-                new AttachConsumerCommand(earlierOrigin, sender, from.lastTag(), kind, List.of()),
-                from.repeatedCount());
+        return trail.search(queue, from.consumerId(), place -> {
+            // A consumer of one partition is not refused for lack of heap, since the client needs it to ack.
+            long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
+            if (partitioned != null) {
+                admitResumed(from, scope.heap.consumerBytes(address, SubscriptionSpec.NONE, partitioned.size()), bytes);
+                scope.flow.operations.countResumedPartitions(partitioned.size() - 1);
+                return new MergedConsumer(scope, consumers, partitioned, SubscriptionSpec.NONE, prefetch)
+                        .resume(new PartitionResume(
+                                place.origin(), place.sender(), from, partitioned.size(), returning));
+            }
+            ConsumerSession consumer = new ConsumerSession(scope, this, queue, prefetch, bytes, place.nextSender());
+            consumers.addOpening(consumer);
+            Kind kind = merges ? Kind.WHOLE : Kind.UNDESCRIBED;
+            return consumer.takeOver(
+                    new AttachConsumerCommand(place.origin(), place.sender(), from.lastTag(), kind, List.of()),
+                    from.repeatedCount());
+        });
     }
 
     /**
@@ -269,9 +268,9 @@ final class SessionConsumers implements ConsumerOwner {
         consumers.open().forEach(ClientConsumer::onWritable);
     }
 
-    /** Ends all consumers; see {@link ClientConsumer#end}. Those that are still opening get no grace period. */
+    /** Ends all consumers; see {@link ClientConsumer#end}. A merged one that is still opening gets no grace period. */
     void end(long graceMs, boolean crashed) {
         consumers.open().forEach(consumer -> consumer.end(graceMs, crashed));
-        consumers.opening().forEach(consumer -> consumer.end(0, false));
+        consumers.opening().forEach(consumer -> consumer.end(consumer instanceof MergedConsumer ? 0 : graceMs, false));
     }
 }

@@ -52,9 +52,13 @@ public final class PartitionClient {
     }
 
     public PartitionClient(AdapterRig rig, byte[] resumeToken, long features) {
+        this(rig, rig.loop, resumeToken, features);
+    }
+
+    PartitionClient(AdapterRig rig, LoopContext loop, byte[] resumeToken, long features) {
         this.rig = rig;
-        link.memory = rig.loop.openMemory();
-        connection = rig.loop.connect(link);
+        link.memory = loop.openMemory();
+        connection = loop.connect(link);
         connection.open(new Login(new Credential.Key("acme", AdapterRig.KEY), "", 0, features, resumeToken));
     }
 

@@ -235,7 +235,11 @@ abstract class KillCases {
         void keepsItsUnackedMessagesOnAnotherNode() throws Exception {
             try (publisher) {
                 kept.get(1).ack();
-                publisher.publish(NAME, Message.of("later").withKey("key"), (sequence, rejection) -> {});
+                publisher.publish(NAME, Message.of("later").withKey("key")).join();
+                Eventually.holds(() -> keeping.waiting() + rival.waiting() > 0, () -> "no consumer gets the message");
+                assertThat(rival.waiting())
+                        .as("messages that went to the rival")
+                        .isZero();
                 Delivery later = keeping.next();
                 assertThat(Inbox.text(later)).isEqualTo("later");
                 assertThat(later.deliveryCount()).isEqualTo(1);

@@ -37,6 +37,7 @@ final class ConsumerOpening {
     private final Promise<SubscribeResult> result = Promise.promise();
     private int attemptCount = 1;
     private boolean resumed;
+    private long oldSender;
     /** How many frames of settlements a resuming client sends again. */
     private int repeatedFrameCount;
 
@@ -70,6 +71,7 @@ final class ConsumerOpening {
 
     Future<SubscribeResult> takeOver(AttachConsumerCommand attach, int repeatedFrames) {
         resumed = true;
+        oldSender = attach.oldSender();
         repeatedFrameCount = repeatedFrames;
         commands.attach(attach);
         return result.future();
@@ -78,6 +80,11 @@ final class ConsumerOpening {
     /** Returns whether the consumer is opened by a takeover, whether or not that has succeeded yet. */
     boolean isResumed() {
         return resumed;
+    }
+
+    /** Returns whether the consumer is opened by a takeover, and had this sender number before. */
+    boolean hadNumber(long sender) {
+        return resumed && oldSender == sender;
     }
 
     /** Returns the subscription. After a takeover, it is {@link SubscriptionSpec#NONE} until the shard reports it. */

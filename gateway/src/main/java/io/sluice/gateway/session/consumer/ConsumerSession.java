@@ -517,8 +517,8 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     }
 
     /**
-     * Leaves the shard without waiting for its response. There is no grace period for a consumer that is opening or
-     * whose unsettled messages must fail. One that {@link #outlastsStop} stays in its shard even with a grace of 0.
+     * Leaves the shard without waiting for its response. There is no grace period if unsettled messages must fail, or
+     * if the client could not find the consumer again. One that {@link #outlastsStop} stays even with a grace of 0.
      */
     @Override
     public void end(long graceMs, boolean crashed) {
@@ -529,7 +529,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
             leaveByUnsubscribe(false, crashed);
         } else if (state == State.ACTIVE && outlastsStop()) {
             leave(() -> {});
-        } else if (state == State.ACTIVE) {
+        } else if (state == State.ACTIVE || (state == State.OPENING && opening.hadNumber(sender))) {
             leaveByDisconnect(graceMs, crashed);
         } else if (state == State.OPENING) {
             leave(commands::unsubscribe);

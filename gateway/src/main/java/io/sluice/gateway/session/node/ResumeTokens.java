@@ -4,20 +4,24 @@ import io.sluice.queuegroups.api.Origin;
 import io.sluice.tenantmanager.api.Principal;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Issues the resume tokens of this node's connections. A client receives a token at its login, and presents it at the
- * next one. A token contains the connection's origin, which any node needs to resume its consumers. It also contains a
- * secret, by which this node finds the earlier connection, and aborts it if it is still open.
+ * next one. A token contains the origins of the client's latest connections, which any node needs to resume its
+ * consumers. It also contains a secret, by which this node finds the earlier connection, and aborts it if it is still
+ * open.
  *
  * <p>Taking over a consumer also requires the consumer's id; see {@code ConsumerIds}. Safe for any thread.
  */
 public final class ResumeTokens {
     private static final int SECRET_BYTES = 16;
-    private static final int TOKEN_BYTES = SECRET_BYTES + Long.BYTES;
+    private static final int MAX_ORIGINS = 4;
 
     private final Random random;
     private final ConcurrentHashMap<String, Ticket> byToken = new ConcurrentHashMap<>();
@@ -32,13 +36,18 @@ public final class ResumeTokens {
     /**
      * Issues and registers the token of a new connection.
      *
+     * @param earlier the {@link #origins} of the token that the client has presented
      * @param displace closes that connection as lost; any thread may call it
      */
-    public Ticket issue(Origin origin, Principal principal, Runnable displace) {
-        byte[] token = ByteBuffer.allocate(TOKEN_BYTES)
-                .put(randomBytes(SECRET_BYTES))
-                .putLong(origin.pack())
-                .array();
+    public Ticket issue(Origin origin, List<Long> earlier, Principal principal, Runnable displace) {
+        List<Long> origins = Stream.concat(Stream.of(origin.pack()), earlier.stream())
+                .distinct()
+                .limit(MAX_ORIGINS)
+                .toList();
+        ByteBuffer out = ByteBuffer.allocate(SECRET_BYTES + origins.size() * Long.BYTES);
+        out.put(randomBytes(SECRET_BYTES));
+        origins.forEach(out::putLong);
+        byte[] token = out.array();
         Ticket ticket = new Ticket(token, principal.tenantId(), principal.keyName(), displace);
         byToken.put(HexFormat.of().formatHex(token), ticket);
         return ticket;
@@ -56,14 +65,21 @@ public final class ResumeTokens {
     }
 
     /**
-     * Returns the packed origin in a token of any node, or null if the bytes do not have the length of a token. Nothing
-     * else is verified, so the client can choose the origin.
+     * Returns the packed origins in a token of any node, the latest first. Returns none if the bytes do not have the
+     * length of a token. Nothing else is verified, so the client can choose the origins.
      */
-    public static @Nullable Long origin(byte[] token) {
-        return token.length == TOKEN_BYTES ? ByteBuffer.wrap(token).getLong(SECRET_BYTES) : null;
+    public static List<Long> origins(byte[] token) {
+        int count = (token.length - SECRET_BYTES) / Long.BYTES;
+        if (count > MAX_ORIGINS || token.length % Long.BYTES != 0) {
+            return List.of();
+        }
+        ByteBuffer in = ByteBuffer.wrap(token);
+        return IntStream.range(0, count)
+                .mapToObj(i -> in.getLong(SECRET_BYTES + i * Long.BYTES))
+                .toList();
     }
 
-    /** Unregisters the token of a session that has ended. The client can still resume with it; see {@link #origin}. */
+    /** Unregisters the token of a session that has ended. The client can still resume with it; see {@link #origins}. */
     public void unregister(Ticket ticket) {
         byToken.remove(HexFormat.of().formatHex(ticket.token));
     }

@@ -10,6 +10,7 @@ import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param ticket the resume token of this connection
  * @param earlierTicket the ticket of the connection that this one continues; null unless that connection was still open
  *     on this node at the login, and had the same API key
- * @param earlierOrigin the packed origin of the connection that this one continues, on any node; null if the client
- *     showed no resume token, or its protocol cannot resume
+ * @param earlierOrigins the packed origins of the connections that this one continues, on any node, the latest first;
+ *     empty if the client showed no resume token, or its protocol cannot resume
  */
 public record AcceptedLogin(
         AuthResult.Granted granted,
@@ -29,7 +30,7 @@ public record AcceptedLogin(
         SessionHeap heap,
         Ticket ticket,
         @Nullable Ticket earlierTicket,
-        @Nullable Long earlierOrigin,
+        List<Long> earlierOrigins,
         Welcome welcome) {
     private static final int BATCHES_PER_SECOND = 20;
 
@@ -39,7 +40,7 @@ public record AcceptedLogin(
 
     /** Returns this login with a renewed credential. */
     public AcceptedLogin with(AuthResult.Granted renewed) {
-        return new AcceptedLogin(renewed, consumerIds, flow, heap, ticket, earlierTicket, earlierOrigin, welcome);
+        return new AcceptedLogin(renewed, consumerIds, flow, heap, ticket, earlierTicket, earlierOrigins, welcome);
     }
 
     /**

@@ -1,0 +1,78 @@
+package io.sluice.gateway.session;
+
+import io.sluice.gateway.session.scope.SessionScope;
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Finds a consumer among the earlier connections of its client (docs/adr/0313). A client often connects twice during an
+ * election. Its consumer then still belongs to the first connection, or the second one has taken it over without
+ * telling the client.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+final class ResumeTrail {
+    private final SessionScope scope;
+    private final List<Long> earlier;
+    /**
+     * Whether a takeover keeps the consumer's sender number, so that the next connection can derive it from the old id.
+     * It must not if this origin may have used the number before: the shard would take the command for a
+     * retransmission, and late events of the earlier use would reach the consumer.
+     */
+    private boolean keepsNumbers;
+
+    /**
+     * An origin and a sender number under which the shard may know the consumer.
+     *
+     * @param nextSender the sender number that the consumer should have after the takeover; 0 for a random one
+     */
+    record Place(long origin, long sender, long nextSender) {}
+
+    /** @param earlier the packed origins of the earlier connections, the latest first */
+    ResumeTrail(SessionScope scope, List<Long> earlier) {
+        this.scope = scope;
+        this.earlier = earlier;
+        this.keepsNumbers = scope.clusterAllows(FormatFeature.RESUME_TRAILS)
+                && !earlier.contains(scope.shards.origin().pack());
+    }
+
+    boolean isEmpty() {
+        return earlier.isEmpty();
+    }
+
+    /** Attempts the takeover at each possible place, until the result is not NOT_FOUND. The trail must not be empty. */
+    <T> Future<T> search(QueueRef queue, long consumerId, Function<Place, Future<T>> takeOver) {
+        return attemptNext(places(queue, consumerId).iterator(), takeOver).onFailure(cause -> keepsNumbers = false);
+    }
+
+    private static <T> Future<T> attemptNext(Iterator<Place> places, Function<Place, Future<T>> takeOver) {
+        return takeOver.apply(places.next())
+                .recover(cause -> cause instanceof Refusal it && it.code == ErrorCode.NOT_FOUND && places.hasNext()
+                        ? attemptNext(places, takeOver)
+                        : Future.failedFuture(cause));
+    }
+
+    private List<Place> places(QueueRef queue, long consumerId) {
+        long latest = earlier.getFirst();
+        List<Place> places = new ArrayList<>();
+        for (long origin : earlier) {
+            // With the wrong origin, the id yields an arbitrary number. No consumer has a negative one.
+            long sender = scope.consumerIds.toSender(origin, queue, consumerId);
+            Place unmoved = new Place(origin, sender, keepsNumbers && sender > 0 ? sender : 0);
+            if (origin == latest) {
+                places.add(unmoved);
+            } else if (sender > 0) {
+                places.add(unmoved);
+                places.add(new Place(latest, sender, 0));
+            }
+        }
+        return places;
+    }
+}
