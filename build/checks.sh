@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.."
 ROOT=$PWD
 
 # Set this to a newer commit only after all files of that commit have passed.
-PASSED=2983d5ef2
+PASSED=4f292b614
 all=''
 if [ "${1:-}" = --all ]; then
   all=true

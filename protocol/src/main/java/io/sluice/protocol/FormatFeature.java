@@ -420,7 +420,10 @@ public enum FormatFeature {
      * their sorting.
      */
     PAUSED_WORK(7),
-    /** A resume token also names the origins of the client's earlier connections. */
+    /**
+     * A resume token also names the origins of the client's earlier connections. A takeover can keep the consumer's
+     * number, so it does not count as retransmitted once that consumer is detached.
+     */
     RESUME_TRAILS(7);
 
     private final int since;

@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.session.merged.PartNumbers;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.Refusal;
@@ -59,20 +60,22 @@ final class ResumeTrail {
                         : Future.failedFuture(cause));
     }
 
+    /** With a wrong origin, the id yields an arbitrary number. So most of them can be skipped, or attempted last. */
     private List<Place> places(QueueRef queue, long consumerId) {
         long latest = earlier.getFirst();
         List<Place> places = new ArrayList<>();
         for (long origin : earlier) {
-            // With the wrong origin, the id yields an arbitrary number. No consumer has a negative one.
             long sender = scope.consumerIds.toSender(origin, queue, consumerId);
-            Place unmoved = new Place(origin, sender, keepsNumbers && sender > 0 ? sender : 0);
-            if (origin == latest) {
-                places.add(unmoved);
-            } else if (sender > 0) {
-                places.add(unmoved);
-                places.add(new Place(latest, sender, 0));
+            if (PartNumbers.isFirst(sender)) {
+                places.addFirst(new Place(origin, sender, 0));
+            } else if (PartNumbers.isOrdinary(sender)) {
+                places.add(new Place(origin, sender, keepsNumbers ? sender : 0));
+                if (origin != latest) {
+                    places.add(new Place(latest, sender, 0));
+                }
             }
         }
-        return places;
+        // The shard also refuses an impossible id, so that each refusal takes the same path.
+        return places.isEmpty() ? List.of(new Place(latest, 0, 0)) : places;
     }
 }

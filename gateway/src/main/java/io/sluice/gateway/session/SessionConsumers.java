@@ -140,19 +140,21 @@ final class SessionConsumers implements ConsumerOwner {
             throw returning.refuse(from.consumerId(), queue);
         }
         admitConsumer(prefetch);
-        return trail.search(queue, from.consumerId(), place -> {
-            // A consumer of one partition is not refused for lack of heap, since the client needs it to ack.
-            long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
-            if (partitioned != null) {
-                admitResumed(from, scope.heap.consumerBytes(address, SubscriptionSpec.NONE, partitioned.size()), bytes);
-                scope.flow.operations.countResumedPartitions(partitioned.size() - 1);
+        // A consumer of one partition is not refused for lack of heap, since the client needs it to ack.
+        long bytes = scope.heap.consumerBytes(address, SubscriptionSpec.NONE, 1);
+        if (partitioned != null) {
+            admitResumed(from, scope.heap.consumerBytes(address, SubscriptionSpec.NONE, partitioned.size()), bytes);
+            scope.flow.operations.countResumedPartitions(partitioned.size() - 1);
+            return trail.search(queue, from.consumerId(), place -> {
+                var resume = new PartitionResume(place.origin(), place.sender(), from, partitioned.size(), returning);
                 return new MergedConsumer(scope, consumers, partitioned, SubscriptionSpec.NONE, prefetch)
-                        .resume(new PartitionResume(
-                                place.origin(), place.sender(), from, partitioned.size(), returning));
-            }
+                        .resume(resume);
+            });
+        }
+        Kind kind = merges ? Kind.WHOLE : Kind.UNDESCRIBED;
+        return trail.search(queue, from.consumerId(), place -> {
             ConsumerSession consumer = new ConsumerSession(scope, this, queue, prefetch, bytes, place.nextSender());
             consumers.addOpening(consumer);
-            Kind kind = merges ? Kind.WHOLE : Kind.UNDESCRIBED;
             return consumer.takeOver(
                     new AttachConsumerCommand(place.origin(), place.sender(), from.lastTag(), kind, List.of()),
                     from.repeatedCount());

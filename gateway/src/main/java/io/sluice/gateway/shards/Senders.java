@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Dispatches the shards' events to the producers, consumers and requests of one event loop. Each of these
  * <em>senders</em> registers here and gets a <em>sender number</em>, which works like a correlation id: its commands
  * carry the number, and the shard's events for it carry the same number. A number is not reused until the node
- * restarts.
+ * restarts, except by a resumed consumer that had it before.
  *
  * <p><em>Confined to:</em> one event loop.
  */

@@ -141,6 +141,28 @@ final class ResumeTrailTest {
     }
 
     @Test
+    void aClientThatMissedTheTokenOfAnUnansweredTakeoverIsRefused() {
+        subscribeAndLoseConnection(1);
+        byte[] first = token;
+        rig.shards.drop(ShardEvent.Resumed.class, 1);
+        lose(resume(1));
+        token = first;
+
+        assertThat(resume(1).link.all(Failure.class)).extracting(Failure::code).containsExactly(ErrorCode.NOT_FOUND);
+    }
+
+    @Test
+    void aConsumerOfSeveralPartitionsIsFoundAtTheFirstAttempt() {
+        subscribeAndLoseConnection(4);
+        resumeWithoutLeader("123");
+        int before = rig.shards.count(CommandType.ATTACH_CONSUMER);
+
+        assertContinues(resume(4));
+
+        assertThat(rig.shards.count(CommandType.ATTACH_CONSUMER) - before).isEqualTo(4);
+    }
+
+    @Test
     void aTokenNamesAtMostFourOrigins() {
         subscribeAndLoseConnection(1);
         resumeWithoutLeader("1234");

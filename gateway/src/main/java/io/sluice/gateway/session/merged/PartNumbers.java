@@ -7,7 +7,7 @@ package io.sluice.gateway.session.merged;
  * <p>The first number also encodes how many partitions the consumer began with. If the consumer began with one
  * partition, the first number is that of an ordinary consumer.
  */
-final class PartNumbers {
+public final class PartNumbers {
     /** The bit that marks the number of a part. It is above all ordinary sender numbers. */
     private static final long MERGED = 1L << 62;
 
@@ -22,6 +22,16 @@ final class PartNumbers {
      */
     static long first(long randomNumber, int partitions) {
         return MERGED | (randomNumber >>> 2 * PARTITION_BITS << PARTITION_BITS | partitions - 1) << PARTITION_BITS;
+    }
+
+    /** Returns whether {@link #first} can return this number. One in 1,024 arbitrary numbers passes. */
+    public static boolean isFirst(long number) {
+        return number >= MERGED && (number & PARTITION_MASK) == 0;
+    }
+
+    /** Returns whether a consumer without partitions can have this number. One in four arbitrary numbers passes. */
+    public static boolean isOrdinary(long number) {
+        return number > 0 && number < MERGED;
     }
 
     static int partitionsAtStart(long first) {

@@ -407,7 +407,9 @@ final class SubscriberCommands {
         ClientKey client = ClientKey.of(command);
         Subscriber subscriber = consumers.get(previous);
         Subscriber own = consumers.get(client);
-        if (subscriber == null && own != null) {
+        if (subscriber == null
+                && own != null
+                && (own.attached() || !context.shard().has(FormatFeature.RESUME_TRAILS))) {
             // The command was retransmitted because its response was lost. The takeover has already happened.
             consumers.subscription(own).consumers().announceTakeOver(own, attach, describe(own));
         } else if (subscriber == null) {
