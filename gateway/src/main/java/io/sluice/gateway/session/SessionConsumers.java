@@ -270,9 +270,9 @@ final class SessionConsumers implements ConsumerOwner {
         consumers.open().forEach(ClientConsumer::onWritable);
     }
 
-    /** Ends all consumers; see {@link ClientConsumer#end}. A merged one that is still opening gets no grace period. */
+    /** Ends all consumers; see {@link ClientConsumer#end}. */
     void end(long graceMs, boolean crashed) {
         consumers.open().forEach(consumer -> consumer.end(graceMs, crashed));
-        consumers.opening().forEach(consumer -> consumer.end(consumer instanceof MergedConsumer ? 0 : graceMs, false));
+        consumers.opening().forEach(consumer -> consumer.end(graceMs, false));
     }
 }
