@@ -421,8 +421,8 @@ public enum FormatFeature {
      */
     PAUSED_WORK(7),
     /**
-     * A resume token also names the origins of the client's earlier connections. A takeover can keep the consumer's
-     * number, so it does not count as retransmitted once that consumer is detached.
+     * A resume token also names the origins of the client's earlier connections. The shard refuses a repeated
+     * takeover if the consumer was detached after the first one.
      */
     RESUME_TRAILS(7);
 

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Finds a consumer among the earlier connections of its client (docs/adr/0313). A client often connects twice during an
- * election. Its consumer then still belongs to the first connection, or the second one has taken it over without
- * telling the client.
+ * Finds a consumer among the earlier connections of its client (docs/adr/0313). A client may lose a second
+ * connection while it resumes. Its consumer then still belongs to the first connection, or to the second one, whose
+ * response the client never got.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -24,8 +24,8 @@ final class ResumeTrail {
     private final List<Long> earlier;
     /**
      * Whether a takeover keeps the consumer's sender number, so that the next connection can derive it from the old id.
-     * It must not if this origin may have used the number before: the shard would take the command for a
-     * retransmission, and late events of the earlier use would reach the consumer.
+     * False if this event loop may have used the number before: it is in the trail, or a resume on this connection has
+     * failed. The shard would then take the command for a retransmission, and late events would reach the consumer.
      */
     private boolean keepsNumbers;
 
@@ -60,7 +60,10 @@ final class ResumeTrail {
                         : Future.failedFuture(cause));
     }
 
-    /** With a wrong origin, the id yields an arbitrary number. So most of them can be skipped, or attempted last. */
+    /**
+     * Returns the places in the order of their attempts. A wrong origin yields an arbitrary number, so an origin is
+     * skipped if no consumer can have its number. A merged consumer's number rarely arises by chance, and comes first.
+     */
     private List<Place> places(QueueRef queue, long consumerId) {
         long latest = earlier.getFirst();
         List<Place> places = new ArrayList<>();
@@ -71,11 +74,12 @@ final class ResumeTrail {
             } else if (PartNumbers.isOrdinary(sender)) {
                 places.add(new Place(origin, sender, keepsNumbers ? sender : 0));
                 if (origin != latest) {
+                    // The latest connection may have taken the consumer over, and kept its number.
                     places.add(new Place(latest, sender, 0));
                 }
             }
         }
-        // The shard also refuses an impossible id, so that each refusal takes the same path.
+        // No consumer has the number 0, so the shard refuses an impossible id like any unknown one.
         return places.isEmpty() ? List.of(new Place(latest, 0, 0)) : places;
     }
 }

@@ -517,8 +517,8 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     }
 
     /**
-     * Leaves the shard without waiting for its response. There is no grace period if unsettled messages must fail, or
-     * if the client could not find the consumer again. One that {@link #outlastsStop} stays even with a grace of 0.
+     * Leaves the shard without waiting for its response. An opening consumer gets a grace period only if it kept its
+     * number, and one whose unsettled messages must fail gets none. See also {@link #outlastsStop}.
      */
     @Override
     public void end(long graceMs, boolean crashed) {

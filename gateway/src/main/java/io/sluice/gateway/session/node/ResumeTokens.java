@@ -37,7 +37,7 @@ public final class ResumeTokens {
      * Issues and registers the token of a new connection.
      *
      * @param earlier the {@link #origins} of the token that the client has presented
-     * @param displace closes that connection as lost; any thread may call it
+     * @param displace closes the new connection as lost; any thread may call it
      */
     public Ticket issue(Origin origin, List<Long> earlier, Principal principal, Runnable displace) {
         List<Long> origins = Stream.concat(Stream.of(origin.pack()), earlier.stream())
