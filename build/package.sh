@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # Builds what ./sluice runs, where it is missing or outdated: package.sh MODULE,MODULE NAME-OF-JAVA, with JAVA_HOME set.
+# With a directory as third argument it always builds, and writes the libraries there as a Maven repository.
 # Kept to what bash 3.2 understands.
 set -euo pipefail
 
 MODULES=$1
 JAVA=$2
+REPOSITORY=${3:-}
 ROOT=$(cd "$(dirname "$0")/.." && pwd -P)
 LOCK=$ROOT/target/.dist-build.lock
 SOURCES=(
@@ -21,6 +23,7 @@ fail() {
 # The jar of a started module is made again by each build of the distribution, so its age is the distribution's.
 is_built() {
   local module jar
+  [ -z "$REPOSITORY" ] || return 1
   for module in ${MODULES//,/ }; do
     jar=$(ls "$ROOT/$module/target/dist/lib/sluice-${module##*/}-"*.jar 2>/dev/null) || return 1
     [ -z "$(find "${SOURCES[@]}" -newer "$jar" -print 2>/dev/null | head -n 1)" ] || return 1
@@ -61,13 +64,18 @@ take_lock() {
 }
 
 build() {
-  local log=$ROOT/target/dist-build.log tty='' reason
+  local log=$ROOT/target/dist-build.log tty='' reason goals=(package)
   take_lock
+  if [ -n "$REPOSITORY" ]; then
+    rm -rf "$REPOSITORY"
+    # The phase "deploy" would also install into the user's local repository.
+    goals+=(deploy:deploy -Ppublish "-DaltDeploymentRepository=dist::file:${REPOSITORY// /%20}")
+  fi
   if ! is_built; then
     [ -t 2 ] && tty=1
     echo "building Sluice with $JAVA (the first time also fetches its libraries; a few minutes)" >&2
     # -q would leave nothing to show.
-    if ! (cd "$ROOT" && ./mvnw -B -Dquick -DskipTests -pl "$MODULES" -am package 2>&1) \
+    if ! (cd "$ROOT" && ./mvnw -B -Dquick -DskipTests -pl "$MODULES" -am "${goals[@]}" 2>&1) \
       | tee "$log" | progress "$tty"; then
       reason=$(sed -n 's/^\(\[ERROR\] *\)\{1,\}//p; s/^\(Error: .*\)/\1/p' "$log" \
         | grep -v -e '^$' -e '^COMPILATION ERROR' | head -n 1)

@@ -13,6 +13,10 @@
   <name>Sluice console</name>
   <description>The web console: pages that a browser gets as they are, on the public API.</description>
 
+  <properties>
+    <internal>true</internal>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.webjars.npm</groupId>

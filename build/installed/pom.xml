@@ -43,6 +43,30 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- With the profile spring, all that the first samples of the manual import. -->
+      <id>manual</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.sluice</groupId>
+          <artifactId>sluice-testkit</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter-api</artifactId>
+          <version>${junit.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>io.sluice</groupId>
+          <artifactId>sluice-jet</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>com.hazelcast</groupId>
+          <artifactId>hazelcast</artifactId>
+          <version>${hazelcast.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 
   <build>

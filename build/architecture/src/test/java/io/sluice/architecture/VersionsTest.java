@@ -45,6 +45,8 @@ final class VersionsTest {
                 "deploy/helm/Chart.yaml; ^(?:version|appVersion): (.+)",
                 "README.md; sluice-(\\d.*)\\.tar",
                 "docs/operations/install.md; sluice[-:](\\d+\\.\\d+\\.\\d+)",
+                "docs/operations/install.md; sluice-[a-z]+-(\\d+\\.\\d+\\.\\d+)",
+                "docs/operations/libraries.md; -(\\d+\\.\\d+\\.\\d+)",
                 "docs/protocols/shaded.md; <version>([^<]+)",
                 "docs/protocols/clients.md; " + OF_ARTIFACT
             })
