@@ -1,6 +1,7 @@
 package io.sluice.cli;
 
 import io.sluice.cli.access.ContextOption;
+import io.sluice.cli.options.Durations;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.FailureText;
 import io.sluice.client.SluiceUrl;
@@ -59,6 +60,11 @@ public final class Main {
                             .println("`" + line.getCommandSpec().qualifiedName()
                                     + " --help` lists the commands and options");
                     return CommandLine.ExitCode.USAGE;
+                })
+                .setExecutionStrategy(parsed -> {
+                    PrintWriter err = parsed.commandSpec().commandLine().getErr();
+                    Durations.warnings(parsed).forEach(warning -> err.println("warning: " + warning));
+                    return new CommandLine.RunLast().execute(parsed);
                 })
                 // A message may start with an @.
                 .setExpandAtFiles(false)

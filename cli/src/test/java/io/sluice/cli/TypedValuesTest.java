@@ -10,7 +10,10 @@ import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.StandardOutput;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +32,8 @@ class TypedValuesTest {
         "deadLetterQueue, 1_000, \"1_000\""
     })
     void setTakesWhatTheConfigurationTakes(String name, String typed, String json) {
-        assertThat(KeyValues.toJson(Map.of(name, typed)).get(name)).hasToString(json);
+        assertThat(KeyValues.toJson(Map.of(name, typed), Assertions::fail).get(name))
+                .hasToString(json);
     }
 
     @Test
@@ -42,7 +46,7 @@ class TypedValuesTest {
 
     @Test
     void refusesASizeThatWouldWrap() {
-        assertThatThrownBy(() -> KeyValues.toJson(Map.of("maxBytes", "99999999999TB")))
+        assertThatThrownBy(() -> KeyValues.toJson(Map.of("maxBytes", "99999999999TB"), Assertions::fail))
                 .hasMessageStartingWith("maxBytes: '99999999999TB' must be a size");
     }
 
@@ -52,6 +56,32 @@ class TypedValuesTest {
         assertThat(Durations.toMs("--wait", "0")).isZero();
         assertThat(new Durations.Millis().convert("2m")).isEqualTo(120_000);
         assertThatThrownBy(() -> Durations.toMs("--valid", "30")).hasMessageContaining("is not a duration");
+    }
+
+    @Test
+    void aCapitalMStaysMinutesAndGetsAWarning() {
+        List<String> said = new ArrayList<>();
+        assertThat(KeyValues.toJson(Map.of("maxAgeMs", "6M", "ttlMs", "6m", "delayMs", "6MS"), said::add)
+                        .get("maxAgeMs"))
+                .hasToString("360000");
+        assertThat(said).singleElement().asString().startsWith("warning: maxAgeMs: 6M is read as minutes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "publish g/q 6M --header ttlMs=6M, --ttl-ms",
+        "publish g/q, --schedule-after",
+        "queue delete g/q, --keep",
+        "key rotate app, --old-valid",
+        "limits set connections=1, --until",
+        "receive g/q, --lease"
+    })
+    void anOptionWithACapitalMGetsAWarning(String command, String option) {
+        String[] words = (command + " " + option + " 6M").split(" ");
+        assertThat(Durations.warnings(Main.commandLine(words).parseArgs(words)))
+                .singleElement()
+                .asString()
+                .startsWith(option + ": 6M is read as minutes");
     }
 
     @Test

@@ -113,6 +113,9 @@ public final class ConfigLoader {
                 problems.add(new ConfigProblem(spec.path(), shown, raw.source(), parsed.problem()));
             } else {
                 values.put(spec.path(), parsed.value());
+                spec.unit()
+                        .warning(spec.path() + " (" + raw.source() + ")", raw.text())
+                        .ifPresent(warnings::add);
             }
         }
         return values;

@@ -3,6 +3,7 @@ package io.sluice.config;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +53,20 @@ public enum Unit {
         } catch (ArithmeticException | NumberFormatException tooLarge) {
             return OptionalLong.empty();
         }
+    }
+
+    /**
+     * Returns a warning if the text is a duration with the unit {@code M}, which means months in other programs.
+     *
+     * @param name of the option or setting that has this value
+     */
+    public Optional<String> warning(String name, String text) {
+        Matcher matcher = NUMBER.matcher(text.strip());
+        if (this != MS || !matcher.matches() || !matcher.group(2).equals("M")) {
+            return Optional.empty();
+        }
+        return Optional.of("%s: %2$sM is read as minutes, not as months: write %2$sm for minutes, or days such as 180d"
+                .formatted(name, matcher.group(1)));
     }
 
     /** The shortest exact way to write it. */

@@ -210,6 +210,18 @@ class ConfigLoaderTest {
                 .allSatisfy(warning -> assertThat(warning).contains("no effect", "gateway.clientMemoryPercent"));
     }
 
+    @Test
+    void warnsThatACapitalMMeansMinutes() throws Exception {
+        LoadedConfig loaded = load("groups: {producerExpiryMs: 6M}", Map.of());
+
+        assertThat(loaded.config())
+                .isEqualTo(load("groups: {producerExpiryMs: 6m}", Map.of()).config());
+        assertThat(loaded.warnings())
+                .singleElement()
+                .asString()
+                .contains("groups.producerExpiryMs", "6M is read as minutes");
+    }
+
     private static LoadedConfig withOpenFiles(long most, String... flags) throws ConfigException {
         return new ConfigLoader()
                 .load(null, Map.of(), List.of(flags), new ProcessResources(HEAP_BYTES, HEAP_BYTES, most));

@@ -2,7 +2,7 @@ package io.sluice.protocol;
 
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.util.regex.Pattern;
 
 /**
  * Where a new subscription begins. A subscription that exists keeps its place.
@@ -22,7 +22,7 @@ public record StartPosition(Kind kind, long value) {
     /** With the newest message that a stream keeps. */
     public static final StartPosition LAST = new StartPosition(Kind.LAST, 0);
 
-    private static final int SHOWN_CHARS = 40;
+    private static final Pattern NUMBER = Pattern.compile("[+-]?\\p{Nd}+");
 
     /** What the value means. */
     public enum Kind {
@@ -50,8 +50,8 @@ public record StartPosition(Kind kind, long value) {
     }
 
     /**
-     * Reads {@code earliest}, {@code latest}, {@code last}, an offset, or a time in ISO 8601 with its zone. Empty is
-     * the default.
+     * Reads {@code earliest}, {@code latest}, {@code last}, an offset, or a time as {@link Times} reads it. A
+     * number is always an offset, so Unix time needs its {@code @}. Empty is the default.
      *
      * @throws IllegalArgumentException for anything else, with a message for people
      */
@@ -62,16 +62,11 @@ public record StartPosition(Kind kind, long value) {
                 case "earliest" -> EARLIEST;
                 case "latest" -> LATEST;
                 case "last" -> LAST;
-                default ->
-                    text.indexOf(':') < 0
-                            ? offset(Long.parseLong(text))
-                            : time(OffsetDateTime.parse(text).toInstant().toEpochMilli());
+                default -> NUMBER.matcher(text).matches() ? offset(Long.parseLong(text)) : time(Times.parseMs(text));
             };
-        } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
-            throw new IllegalArgumentException(
-                    "start must be earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z; is \""
-                            + text.substring(0, Math.min(text.length(), SHOWN_CHARS)) + "\"",
-                    e);
+        } catch (NumberFormatException | DateTimeException e) {
+            String cause = e instanceof DateTimeException ? e.getMessage() : "an offset is at most " + Long.MAX_VALUE;
+            throw new IllegalArgumentException("start must be earliest, latest, an offset, or a time; " + cause, e);
         }
     }
 

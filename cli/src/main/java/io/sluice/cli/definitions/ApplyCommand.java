@@ -85,6 +85,7 @@ public final class ApplyCommand implements Runnable {
     public void run() {
         SafeRun guard = SafeRun.of(safe, allowed);
         DefinitionFiles files = new DefinitionFiles(paths, System.in, admin.environment());
+        files.warnings.forEach(warning -> admin.say("warning: " + warning));
         if (prune && !confine && files.tenants.isEmpty()) {
             throw new CliException("--prune would delete every tenant, since the files declare none: check --file");
         }
@@ -262,7 +263,11 @@ public final class ApplyCommand implements Runnable {
         for (JsonNode change : line.path("changes")) {
             String what = change.path("what").asText();
             switch (change.path("op").asText()) {
-                case "create" -> print('+', step, what);
+                case "create" ->
+                    print(
+                            '+',
+                            step,
+                            change.has("to") ? what + ": " + change.path("to").asText() : what);
                 case "delete" -> print('-', step, what);
                 default ->
                     print(

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** The plans and tenants that YAML and JSON files declare. The server checks their fields. */
 public final class DefinitionFiles {
+    private static final int MAX_WARNINGS = 100;
     private static final int MOST_DOCUMENTS = 200_000;
 
     /** A key of 1.10 keeps its digits. */
@@ -36,6 +38,9 @@ public final class DefinitionFiles {
 
     final Map<String, Document> plans = new TreeMap<>();
     final Map<String, Document> tenants = new TreeMap<>();
+    /** The first warnings about values that may not mean what their author intended. */
+    final List<String> warnings = new ArrayList<>();
+
     private int documentCount;
     private long totalChars;
 
@@ -129,7 +134,8 @@ public final class DefinitionFiles {
             throw new CliException(file + ": " + problem);
         }
         String place = file + ": " + kind + " " + name;
-        ObjectNode body = withoutFigures(new FieldTypes(place).typed(node).without(kind));
+        ObjectNode body =
+                withoutFigures(new FieldTypes(place, this::warn).typed(node).without(kind));
         new UndeclarableFields(place, node.has("effectiveLimits")).check(body);
         String json = secrets.resolve(body, place).toString();
         totalChars += json.length();
@@ -140,6 +146,12 @@ public final class DefinitionFiles {
         Document earlier = (kind.equals("tenant") ? tenants : plans).put(name, new Document(place, name, json));
         if (earlier != null) {
             throw new CliException(earlier.place + " is declared again in " + file + ": declare it once");
+        }
+    }
+
+    private void warn(String warning) {
+        if (warnings.size() < MAX_WARNINGS) {
+            warnings.add(warning);
         }
     }
 

@@ -13,6 +13,7 @@ import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Gives each value of one document the type of its field: {@code 7d} becomes a number where a time belongs, and
@@ -44,7 +45,8 @@ final class FieldTypes {
             "pattern",
             "claim",
             "value",
-            "audience");
+            "audience",
+            "until");
     private static final Set<String> FLAGS = Set.of(
             "protected",
             "observe",
@@ -70,13 +72,15 @@ final class FieldTypes {
             Unit.COUNT);
 
     private final String place;
+    private final Consumer<String> warnings;
     private int valueCount;
 
     /** @param owner the name of the field that holds the object, or its list */
     private record Field(String owner, JsonNode object, String name) {}
 
     /** @param place of the document, for errors */
-    FieldTypes(String place) {
+    FieldTypes(String place, Consumer<String> warnings) {
+        this.warnings = warnings;
         this.place = place;
     }
 
@@ -145,6 +149,9 @@ final class FieldTypes {
     }
 
     private JsonNode number(Field field, Unit unit, JsonNode value) {
+        if (value.isTextual()) {
+            unit.warning(describe(field), value.asText()).ifPresent(warnings);
+        }
         try {
             return value.isIntegralNumber()
                     ? value
@@ -163,10 +170,14 @@ final class FieldTypes {
     }
 
     private CliException mistake(Field field, String problem) {
+        return new CliException(describe(field) + " " + Printer.plain(problem));
+    }
+
+    private String describe(Field field) {
         String item = field.object
                 .path("name")
                 .asText(field.object.path("destination").asText());
         String path = field.owner.isEmpty() ? "" : field.owner + (item.isEmpty() ? "." : "[" + item + "].");
-        return new CliException(Printer.plain(place + ": " + path + field.name + " " + problem));
+        return Printer.plain(place + ": " + path + field.name);
     }
 }

@@ -6,9 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.definitions.ApplyPlanner.Step;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.protocol.Times;
 import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -90,7 +89,7 @@ final class OwnLimitRules {
 
     private static boolean hasEnded(JsonNode rule) {
         try {
-            return OffsetDateTime.parse(rule.path("until").asText()).toInstant().isBefore(Instant.now());
+            return Times.parseMs(rule.path("until").asText()) < System.currentTimeMillis();
         } catch (DateTimeException noTime) {
             return false;
         }

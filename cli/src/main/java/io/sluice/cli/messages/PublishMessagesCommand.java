@@ -199,6 +199,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
                         ? "nothing was published: the input has no messages"
                         : schedule.isSet()
                                 ? "scheduled " + NumberText.count(stored) + ", each on disk; " + schedule.describeIds()
+                                        + "; " + schedule.describeDue()
                                 : "published " + NumberText.count(stored) + ", each on disk");
         return 0;
     }

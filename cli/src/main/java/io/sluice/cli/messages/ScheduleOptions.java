@@ -2,10 +2,13 @@ package io.sluice.cli.messages;
 
 import io.sluice.cli.options.Durations;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.Printer;
 import io.sluice.protocol.Deferral;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import io.sluice.protocol.Times;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -25,7 +28,7 @@ final class ScheduleOptions {
     @Option(
             names = "--schedule-at",
             paramLabel = "TIME",
-            description = "schedule each message for a time, such as 2030-01-31T08:00:00Z")
+            description = "schedule each message for a time, such as 2030-01-31T08:00:00Z or the output of `date`")
     private @Nullable String at;
 
     @Option(
@@ -38,6 +41,7 @@ final class ScheduleOptions {
     private volatile long firstNumber;
 
     private volatile long lastNumber;
+    private volatile long lastTakenMs;
 
     boolean isSet() {
         return after != null || at != null;
@@ -73,6 +77,7 @@ final class ScheduleOptions {
             throw new CliException(oneMessageOnly());
         }
         lastNumber = number;
+        lastTakenMs = System.currentTimeMillis();
         return deferral(idOf(number));
     }
 
@@ -85,12 +90,23 @@ final class ScheduleOptions {
             return Deferral.afterDelay(name, Durations.toMs("--schedule-after", after));
         }
         try {
-            return Deferral.atTime(
-                    name, OffsetDateTime.parse(String.valueOf(at)).toInstant().toEpochMilli());
-        } catch (DateTimeParseException | ArithmeticException e) {
-            throw CliException.usage(
-                    "--schedule-at: '" + at + "' is not a time; give one with its zone, such as 2030-01-31T08:00:00Z");
+            return Deferral.atTime(name, Times.parseMs(String.valueOf(at)));
+        } catch (DateTimeException e) {
+            throw CliException.usage("--schedule-at: " + e.getMessage());
         }
+    }
+
+    /** Names the due time of the last message. A delay is counted by this machine's clock, so its end is an estimate. */
+    String describeDue() {
+        Deferral deferral = deferral(prefix);
+        long dueMs = deferral.dueMs(lastTakenMs);
+        long leftMs = dueMs - System.currentTimeMillis();
+        if (after != null) {
+            return "due after " + NumberText.duration(deferral.timeMs()) + ", at about "
+                    + Instant.ofEpochMilli(dueMs).truncatedTo(ChronoUnit.SECONDS);
+        }
+        return "due at " + Instant.ofEpochMilli(dueMs)
+                + (leftMs > 0 ? ", in " + NumberText.duration(leftMs) : ", which has passed, so at once");
     }
 
     /** A message may be stored under its id even if its confirm has not arrived. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.terminal.Printer;
 import io.sluice.config.Booleans;
 import io.sluice.config.Unit;
 import io.sluice.protocol.QueueOption;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -47,9 +49,13 @@ public final class KeyValues {
         return values;
     }
 
-    public static ObjectNode toJson(Map<String, String> values) {
+    /** @param say prints a warning about a value */
+    public static ObjectNode toJson(Map<String, String> values, Consumer<String> say) {
         ObjectNode node = JSON.objectNode();
-        values.forEach((name, value) -> node.set(name, scalar(name, value)));
+        values.forEach((name, value) -> {
+            node.set(name, scalar(name, value));
+            unit(name).warning(name, value).ifPresent(warning -> say.accept("warning: " + Printer.plain(warning)));
+        });
         return node;
     }
 

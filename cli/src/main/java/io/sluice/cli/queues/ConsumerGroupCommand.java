@@ -141,6 +141,7 @@ public final class ConsumerGroupCommand extends CommandGroup {
         if (!admin.printsJson()) {
             Printer.consequences(answer).forEach(admin::say);
             answer.path("warnings").forEach(each -> admin.say("warning: " + Printer.plain(each.asText())));
+            admin.say("the new position is " + Printer.text(answer.path("to")));
             admin.say(answer.path("dryRun").asBoolean() ? "dry run: nothing was changed" : "the offsets are reset");
         }
     }

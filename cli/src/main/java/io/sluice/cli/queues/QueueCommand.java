@@ -58,7 +58,7 @@ public final class QueueCommand extends CommandGroup {
                     @Nullable
                     Map<String, String> labels,
             @Mixin ChangeOptions change) {
-        ObjectNode body = KeyValues.toJson(options == null ? new LinkedHashMap<>() : options);
+        ObjectNode body = KeyValues.toJson(options == null ? new LinkedHashMap<>() : options, admin::say);
         if (labels != null) {
             ObjectNode all = body.putObject("labels");
             labels.forEach((name, text) -> all.put(name, text.equals("none") ? null : text));
@@ -351,9 +351,8 @@ public final class QueueCommand extends CommandGroup {
             @Mixin DropOptions drop) {
         TenantItem item = admin.queue(queue);
         ObjectNode body = AdminApi.JSON.createObjectNode().put("to", to);
-        admin.done(
-                admin.api().post(drop.addTo(path(item, subscription) + "/seek"), body),
-                "moved " + name(item, subscription) + " to " + to);
+        JsonNode moved = admin.api().post(drop.addTo(path(item, subscription) + "/seek"), body);
+        admin.done(moved, "moved " + name(item, subscription) + " to " + Printer.text(moved.path("to")));
     }
 
     @Command(description = "Drop individual messages that are not in flight.")

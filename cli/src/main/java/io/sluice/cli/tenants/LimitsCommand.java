@@ -9,6 +9,9 @@ import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.options.Durations;
 import io.sluice.cli.options.KeyValues;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.config.Unit;
+import io.sluice.protocol.Times;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -91,13 +94,18 @@ public final class LimitsCommand extends CommandGroup {
     }
 
     private static String time(String until) {
-        return until.contains("-")
-                ? until
-                : Instant.now()
-                        .plusMillis(Durations.toMs("--until", until))
-                        .plusSeconds(1)
-                        .truncatedTo(ChronoUnit.SECONDS)
-                        .toString();
+        if (Unit.MS.parse(until).isPresent() && !until.matches("\\d{10,}")) {
+            return Instant.now()
+                    .plusMillis(Durations.toMs("--until", until))
+                    .plusSeconds(1)
+                    .truncatedTo(ChronoUnit.SECONDS)
+                    .toString();
+        }
+        try {
+            return Instant.ofEpochMilli(Times.parseMs(until)).toString();
+        } catch (DateTimeException e) {
+            throw CliException.usage("--until: takes a duration such as 2h, or a time; " + e.getMessage());
+        }
     }
 
     private static void patchRules(AdminOptions admin, String tenant, ObjectNode body) {

@@ -59,7 +59,7 @@ public final class TenantCommand extends CommandGroup {
             @Mixin RetryOption retry) {
         String path = AdminApi.path("tenants", tenant) + "?replace=" + replace + "&" + change.parameters();
         AdminApi api = admin.api();
-        JsonNode body = definition.toJson(admin.environment());
+        JsonNode body = definition.toJson(admin);
         Set<String> generated = new HashSet<>();
         for (JsonNode key : body.path("keys")) {
             if (!key.hasNonNull("secret")) {
@@ -281,7 +281,7 @@ public final class TenantCommand extends CommandGroup {
                 description = "read the secret of that API key from an environment variable")
         private List<String> secretVariables = List.of();
 
-        JsonNode toJson(Map<String, String> environment) {
+        JsonNode toJson(AdminOptions admin) {
             ObjectNode body = file == null ? JsonNodeFactory.instance.objectNode() : StrictJson.file("--file", file);
             DefinitionFiles.withoutFigures(body);
             if (displayName != null) {
@@ -303,7 +303,7 @@ public final class TenantCommand extends CommandGroup {
             if (!limits.isEmpty()) {
                 body.withObject("/limits").setAll(KeyValues.limits(limits));
             }
-            addQueues(body);
+            addQueues(body, admin);
             for (String key : keys) {
                 addKey(body.withArray("keys"), key);
             }
@@ -312,7 +312,10 @@ public final class TenantCommand extends CommandGroup {
             }
             for (String pair : secretVariables) {
                 addSecret(
-                        body, "--secret-env", pair, (field, name) -> SecretSources.variable(field, name, environment));
+                        body,
+                        "--secret-env",
+                        pair,
+                        (field, name) -> SecretSources.variable(field, name, admin.environment()));
             }
             return body;
         }
@@ -341,7 +344,7 @@ public final class TenantCommand extends CommandGroup {
                     option + ": a secret is given for an API key that is not named: add --key NAME=PERMISSION");
         }
 
-        private void addQueues(ObjectNode body) {
+        private void addQueues(ObjectNode body, AdminOptions admin) {
             Map<String, ArrayNode> byGroup = new LinkedHashMap<>();
             for (String queue : queues) {
                 String[] words = queue.split(":", 2);
@@ -355,7 +358,7 @@ public final class TenantCommand extends CommandGroup {
                         .addObject()
                         .put("name", parts[1]);
                 if (words.length == 2) {
-                    definition.setAll(KeyValues.toJson(KeyValues.split(List.of(words[1].split(",")))));
+                    definition.setAll(KeyValues.toJson(KeyValues.split(List.of(words[1].split(","))), admin::say));
                 }
             }
         }

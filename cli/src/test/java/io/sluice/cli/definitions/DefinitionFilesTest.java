@@ -30,6 +30,22 @@ class DefinitionFilesTest {
         return new DefinitionFiles(List.of(folder), InputStream.nullInputStream(), Map.of("APP", "007\n"));
     }
 
+    @Test
+    void warnsThatACapitalMMeansMinutes() throws IOException {
+        DefinitionFiles files = read("a.yaml", """
+                tenant: shop
+                groups:
+                  - name: g
+                    queues: [{name: s, maxAgeMs: 6M, ttlMs: 6m, labels: {ageMs: 6M}}]
+                    policies: [{name: p, definition: {message-ttl: 1M}}]
+                """);
+        assertThat(files.tenants.get("shop").json()).contains("\"maxAgeMs\":360000");
+        assertThat(files.warnings)
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("tenant shop: queues[s].maxAgeMs: 6M is read as minutes"),
+                        second -> assertThat(second).contains("definition.message-ttl: 1M is read as minutes"));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

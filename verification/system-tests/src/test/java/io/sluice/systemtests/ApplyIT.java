@@ -47,7 +47,11 @@ class ApplyIT {
         assertThat(run(1, apply + " -f" + file("wrong.yaml", "tenant: zoo\nwieght: 2")))
                 .contains("wrong.yaml: tenant zoo", "wieght");
         assertThat(run(0, apply))
-                .contains("+ gold: plan gold", "+ acme: queue orders/created", "secret of key app", "access key id");
+                .contains(
+                        "+ gold: plan gold",
+                        "+ acme: queue orders/created: {maxDeliveries=5, deadLetterQueue=dead}",
+                        "secret of key app",
+                        "access key id");
         String exported = run(0, "export --definitions");
         assertThat(exported)
                 .contains("total > 100", "message-ttl: 604800000", "x-delayed-type: direct")

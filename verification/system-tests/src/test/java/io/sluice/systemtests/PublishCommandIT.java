@@ -99,15 +99,16 @@ class PublishCommandIT {
         String key = node.onboard("later", new JsonObject(), "orders/created");
         Cli cli = new Cli(dir, node, "later", key).withoutAdminToken();
         String id = " --id '50% a/ü'";
-        assertThat(cli.call("publish orders/created one --schedule-at 2033-01-31T09:00:00+01:00" + id)
+        assertThat(cli.call("publish orders/created one --schedule-at 'Mon Jan 31 09:00:00 CET 2033'" + id)
                         .err())
-                .contains("scheduled 1, each on disk; the id is 50% a/ü");
+                .contains("scheduled 1, each on disk; the id is 50% a/ü; due at 2033-01-31T08:00:00Z, in ");
         assertEnded(cli.call("publish orders/created two --schedule-after 1h" + id), 1, "cancel it first");
         assertEnded(cli.call("publish orders/created a b --schedule-after 1h" + id), 2, "a single message");
         assertEnded(cli.call("publish orders/none a --schedule-after 1h"), 1, "; the id is ");
         assertEnded(cli.call("publish orders/created a --schedule-at tomorrow"), 2, "with its zone");
-        assertThat(cli.call("publish orders/created a b --schedule-after 1h").err())
-                .containsPattern("scheduled 2, .* (\\w+)-1 to \\1-2");
+        assertThat(cli.call("publish orders/created a b --schedule-after 60M").err())
+                .contains("warning: --schedule-after: 60M is read as minutes")
+                .containsPattern("scheduled 2, .* (\\w+)-1 to \\1-2; due after 1 h, at about 20");
         assertEnded(cli.call("scheduled list orders/created --count 2"), 0, "there may be more: --after");
         assertThat(cli.call("scheduled list orders/created").out())
                 .containsPattern("50% a/ü +2033-01-31T08:00:00Z.* one");

@@ -59,6 +59,11 @@ public sealed interface ControlResult {
             return new Change("create", what, "", "");
         }
 
+        /** @param settings what the new item has beside the defaults */
+        public static Change create(String what, String settings) {
+            return new Change("create", what, "", settings);
+        }
+
         public static Change delete(String what) {
             return new Change("delete", what, "", "");
         }

@@ -192,7 +192,8 @@ public final class GroupRules {
                         spec.name(),
                         new QueueRecord(id, spec.name(), options, labels, pending.index(), /* ready= */ false)
                                 .withMergesInto(pending.ordinaryMergesInto(spec.name())));
-                pending.changes.add(Change.create("queue " + address));
+                pending.changes.add(
+                        Change.create("queue " + address, options.toMap().isEmpty() ? "" : options.toString()));
                 changed.put(spec.name(), i);
                 continue;
             }

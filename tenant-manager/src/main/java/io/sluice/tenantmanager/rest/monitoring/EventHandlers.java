@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.monitoring;
 
 import io.sluice.metrics.Event;
+import io.sluice.protocol.Times;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.EventList;
@@ -8,8 +9,7 @@ import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.vertx.core.json.JsonObject;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.time.DateTimeException;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +49,9 @@ public final class EventHandlers {
 
     private static long before(@Nullable String time) {
         try {
-            return time == null ? Long.MAX_VALUE : Instant.parse(time).toEpochMilli();
-        } catch (DateTimeParseException e) {
-            throw Declined.invalid("before", "must be a time such as 2030-01-31T12:00:00Z, is " + time);
+            return time == null ? Long.MAX_VALUE : Times.parseMs(time);
+        } catch (DateTimeException e) {
+            throw Declined.invalid("before", String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.monitoring;
 
 import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.Times;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.rest.request.Declined;
@@ -14,11 +15,10 @@ import io.sluice.tenantmanager.usage.UsageReport;
 import io.sluice.tenantmanager.usage.UsageUnavailable;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -133,16 +133,13 @@ public final class UsageHandlers {
     private static long hour(String field, String text) {
         String day = text.matches("\\d{4}-\\d\\d") ? text + "-01" : text;
         try {
-            long ms = OffsetDateTime.parse(day.contains("T") ? day : day + "T00:00Z")
-                    .toInstant()
-                    .toEpochMilli();
+            long ms = Times.parseMs(day.matches("\\d{4}-\\d\\d-\\d\\d") ? day + "T00:00Z" : day);
             if (ms % UsagePage.HOUR_MS != 0) {
                 throw Declined.invalid(field, "must be a full hour in UTC, is " + text);
             }
             return ms / UsagePage.HOUR_MS;
-        } catch (DateTimeParseException | ArithmeticException e) {
-            throw Declined.invalid(
-                    field, "must be a month, day or hour such as 2030-01, 2030-01-31 or 2030-01-31T12:00Z, is " + text);
+        } catch (DateTimeException e) {
+            throw Declined.invalid(field, "must be a month, day or hour such as 2030-01; " + e.getMessage());
         }
     }
 }

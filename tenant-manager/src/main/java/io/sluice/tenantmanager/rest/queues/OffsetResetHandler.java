@@ -19,7 +19,6 @@ import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.service.change.OffsetReset;
-import io.sluice.tenantmanager.service.inspect.TransactionReader;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -78,19 +77,16 @@ public record OffsetResetHandler(ConsumerLags lags, ChangeResponder changes, Que
     }
 
     private static StartPosition position(String text) {
-        Declined invalid = Declined.invalid(
-                "to",
-                "the new position must be earliest, latest, an offset, or a time such as 2026-01-31T08:00:00Z; is "
-                        + TransactionReader.quote(text));
+        StartPosition to;
         try {
-            StartPosition to = StartPosition.parse(text);
-            if (to.equals(StartPosition.LAST)) {
-                throw invalid;
-            }
-            return to;
+            to = StartPosition.parse(text);
         } catch (IllegalArgumentException e) {
-            throw invalid;
+            throw Declined.invalid("to", String.valueOf(e.getMessage()).replaceFirst("^start", "the new position"));
         }
+        if (to.equals(StartPosition.LAST)) {
+            throw Declined.invalid("to", "the new position must be earliest, latest, an offset, or a time; is 'last'");
+        }
+        return to;
     }
 
     /** @param group null if the consumer group does not exist */

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.request;
 
+import io.sluice.protocol.Times;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.limits.Amount;
 import io.sluice.tenantmanager.control.limits.Bounds;
@@ -9,7 +10,6 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.DateTimeException;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -117,9 +117,9 @@ public final class LimitRuleBodies {
 
     private static long timeMs(String text, String field) {
         try {
-            return Math.max(1, OffsetDateTime.parse(text).toInstant().toEpochMilli());
-        } catch (DateTimeException | ArithmeticException e) {
-            throw Declined.invalid(field, "'" + text + "' is not a valid time: write it as 2030-01-31T18:00:00Z");
+            return Math.max(1, Times.parseMs(text));
+        } catch (DateTimeException e) {
+            throw Declined.invalid(field, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -301,9 +301,10 @@ public final class Views {
     public static JsonArray changes(List<Change> changes) {
         return array(changes, change -> {
             JsonObject json = new JsonObject().put("op", change.op()).put("what", change.what());
-            return change.op().equals("update")
-                    ? json.put("from", change.from()).put("to", change.to())
-                    : json;
+            if (change.op().equals("update")) {
+                return json.put("from", change.from()).put("to", change.to());
+            }
+            return change.to().isEmpty() ? json : json.put("to", change.to());
         });
     }
 

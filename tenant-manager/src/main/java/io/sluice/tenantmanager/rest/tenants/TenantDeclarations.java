@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.rest.tenants;
 
 import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.Times;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Plan;
@@ -16,8 +17,6 @@ import io.sluice.tenantmanager.rest.request.Views;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -107,9 +106,7 @@ final class TenantDeclarations {
     /** Returns whether the entry names the instant at which the API key expires, in any time zone. */
     static boolean repeatsExpiry(JsonObject entry, Key key) {
         try {
-            return OffsetDateTime.parse(String.valueOf(entry.getValue("expires")))
-                    .toInstant()
-                    .equals(Instant.ofEpochMilli(key.expiresMs()));
+            return Times.parseMs(String.valueOf(entry.getValue("expires"))) == key.expiresMs();
         } catch (DateTimeException noTime) {
             return false;
         }
