@@ -96,7 +96,7 @@ final class ScheduleOptions {
         }
     }
 
-    /** Names the due time of the last message. A delay is counted by this machine's clock, so its end is an estimate. */
+    /** Names the due time of the last message. The end of a delay is an estimate, by this machine's clock. */
     String describeDue() {
         Deferral deferral = deferral(prefix);
         long dueMs = deferral.dueMs(lastTakenMs);
