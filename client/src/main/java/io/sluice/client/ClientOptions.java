@@ -38,10 +38,47 @@ public record ClientOptions(
         int maxBodyBytes,
         ClientListener listener,
         @Nullable Certificate certificate,
-        boolean followLeader) {
+        boolean followLeader,
+        boolean exceptionReasons) {
 
     /** The PEM files of a client certificate, which are read when the client is created. */
     public record Certificate(Path chain, Path key) {}
+
+    /** Creates options with {@code exceptionReasons} set to true. */
+    public ClientOptions(
+            List<String> seeds,
+            String tenant,
+            String key,
+            String name,
+            boolean tls,
+            @Nullable Path trustPem,
+            long connectTimeoutMs,
+            int heartbeatMs,
+            long minBackoffMs,
+            long maxBackoffMs,
+            int maxFrameBytes,
+            int maxBodyBytes,
+            ClientListener listener,
+            @Nullable Certificate certificate,
+            boolean followLeader) {
+        this(
+                seeds,
+                tenant,
+                key,
+                name,
+                tls,
+                trustPem,
+                connectTimeoutMs,
+                heartbeatMs,
+                minBackoffMs,
+                maxBackoffMs,
+                maxFrameBytes,
+                maxBodyBytes,
+                listener,
+                certificate,
+                followLeader,
+                /* exceptionReasons= */ true);
+    }
 
     /** Creates options with {@code followLeader} set to true. */
     public ClientOptions(
@@ -136,6 +173,7 @@ public record ClientOptions(
         private int maxBodyBytes = 64 << 20;
         private ClientListener listener = ClientListener.NONE;
         private boolean followLeader = true;
+        private boolean exceptionReasons = true;
 
         private Builder() {}
 
@@ -233,6 +271,15 @@ public record ClientOptions(
         }
 
         /**
+         * Sets whether the type and the message of a handler's exception become the reason of its nack. Turn it off if
+         * exceptions may hold data that the readers of the queue must not see. Reasons given as text are always sent.
+         */
+        public Builder exceptionReasons(boolean value) {
+            exceptionReasons = value;
+            return this;
+        }
+
+        /**
          * Validates the options and returns them.
          *
          * @throws IllegalArgumentException if an option is missing or invalid; the message names the option
@@ -264,7 +311,8 @@ public record ClientOptions(
                     maxBodyBytes,
                     listener,
                     certificate,
-                    followLeader);
+                    followLeader,
+                    exceptionReasons);
         }
 
         private static void require(boolean condition, String problem) {

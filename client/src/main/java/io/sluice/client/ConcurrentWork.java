@@ -74,7 +74,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         message.onReturn(returning -> requeue(key, returning));
         Future<?> outcome = flow.isStopped() || !message.delivery().start() ? skip(message) : apply(message);
         outcome.onComplete(result -> {
-            message.finish(result.succeeded());
+            message.finish(result.cause());
             VertxDelivery next = next(key);
             if (next == null) {
                 flow.busy(-1);

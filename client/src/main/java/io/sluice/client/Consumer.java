@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Nack;
@@ -311,19 +312,24 @@ public final class Consumer implements AutoCloseable {
     }
 
     /** Nacks, releases or discards a message. Has no effect if the application has settled the message already. */
-    void nackMessage(Delivery delivery, Outcome outcome, long delayMs) {
-        nackMessage(delivery, outcome, delayMs, outcome != Outcome.DISCARD && delivery.isCheckedOut());
+    void nackMessage(Delivery delivery, Outcome outcome, long delayMs, String reason) {
+        nackMessage(
+                delivery,
+                outcome,
+                delayMs,
+                LastFailure.clean(reason),
+                outcome != Outcome.DISCARD && delivery.isCheckedOut());
     }
 
     /**
      * @param withFollowers whether the later messages of the same message key are requeued too, if the queue has order
      *     by key
      */
-    private void nackMessage(Delivery delivery, Outcome outcome, long delayMs, boolean withFollowers) {
+    private void nackMessage(Delivery delivery, Outcome outcome, long delayMs, String reason, boolean withFollowers) {
         long generation = delivery.generation();
         open.settled(generation, delivery.tag(), delivery.tag());
         LongConsumer applied = withFollowers ? returned(List.of(delivery)) : frame -> {};
-        if (settlements.nackUndecided(generation, delivery.tag(), delivery.tag(), outcome, delayMs, applied)) {
+        if (settlements.nackUndecided(generation, delivery.tag(), delivery.tag(), outcome, delayMs, reason, applied)) {
             session.onLoop(channel::settle);
         }
     }
@@ -338,7 +344,7 @@ public final class Consumer implements AutoCloseable {
             for (Delivery each : deliveries.subList(0, last)) {
                 nack(each.generation(), each.tag(), each.tag(), Outcome.RELEASE, 0);
             }
-            nackMessage(deliveries.get(last), Outcome.RELEASE, 0);
+            nackMessage(deliveries.get(last), Outcome.RELEASE, 0, "");
         }
     }
 
@@ -348,7 +354,7 @@ public final class Consumer implements AutoCloseable {
         long lastTag = run.lastTag();
         open.settled(run.generation(), run.firstTag(), lastTag);
         LongConsumer applied = returned(batch);
-        if (settlements.nackUndecided(run.generation(), run.firstTag(), lastTag, outcome, delayMs, applied)) {
+        if (settlements.nackUndecided(run.generation(), run.firstTag(), lastTag, outcome, delayMs, "", applied)) {
             session.onLoop(channel::settle);
         }
     }
@@ -371,6 +377,10 @@ public final class Consumer implements AutoCloseable {
 
     ReplyChannel replies() {
         return session.replies();
+    }
+
+    String reasonOf(Throwable thrown) {
+        return ExceptionReasons.of(thrown, session.options());
     }
 
     int maxBodyBytes() {
@@ -407,11 +417,12 @@ public final class Consumer implements AutoCloseable {
             if (!dispatcher.hasBegun(generation, tag)) {
                 inbox.releaseBuffered();
             } else if (!channel.ordersByKey()) {
-                settlements.nackUndecided(generation, tag, tag, Outcome.REQUEUE, Nack.QUEUE_BACKOFF, frame -> {});
+                settlements.nackUndecided(generation, tag, tag, Outcome.REQUEUE, Nack.QUEUE_BACKOFF, "", frame -> {});
             } else {
                 Delivery late = open.takeOldest(generation, tag);
                 if (late != null) {
-                    nackMessage(late, late.withdraw() ? Outcome.REQUEUE : Outcome.RELEASE, Nack.QUEUE_BACKOFF, true);
+                    nackMessage(
+                            late, late.withdraw() ? Outcome.REQUEUE : Outcome.RELEASE, Nack.QUEUE_BACKOFF, "", true);
                 }
             }
             channel.settle();

@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
@@ -8,6 +9,7 @@ import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Nack.Outcome;
 import io.sluice.protocol.frame.SendReply;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -100,14 +102,21 @@ public final class Delivery {
 
     /**
      * Returns a copy that can be published elsewhere. The copy has the body as it was sent, and the metadata of other
-     * protocols, such as the timestamp of a Kafka record. It does not have the history of a dead letter.
+     * protocols, such as the timestamp of a Kafka record. It does not have the history of a dead letter, or the
+     * headers of its {@link #lastFailure}.
      */
     public Message toMessage() {
         int flags = MessageFormat.flags(messages(), position);
+        Map<String, String> headers = headers();
+        LastFailure failure = LastFailure.of(headers);
+        if (failure != null) {
+            headers = new LinkedHashMap<>(headers);
+            headers.keySet().removeAll(failure.headers().keySet());
+        }
         return new Message(
                 MessageReader.body(messages(), position),
                 key(),
-                headers(),
+                headers,
                 ttlMs(),
                 MessageFormat.delayMs(messages(), position, Message.QUEUE_DELAY),
                 (flags & MessageFormat.HAS_PRIORITY) == 0
@@ -120,6 +129,11 @@ public final class Delivery {
     /** Returns the queue that this dead letter came from and the reason, or null if this is not a dead letter. */
     public @Nullable DeadLetter deadLetter() {
         return run.deadLetter();
+    }
+
+    /** Returns why the message last failed, here or before it was dead-lettered, or null if no reason was given. */
+    public @Nullable LastFailure lastFailure() {
+        return LastFailure.of(headers());
     }
 
     /** Returns the offset of the message in its stream, starting at 1. Returns 0 for other queue types. */
@@ -173,7 +187,33 @@ public final class Delivery {
 
     /** Reports that the message has failed. It is redelivered after the queue's back-off. */
     public void nack() {
-        nackMessage(Outcome.REQUEUE, Nack.QUEUE_BACKOFF);
+        nack("");
+    }
+
+    /**
+     * As {@link #nack()}, with a reason that stays with the message as its {@link #lastFailure}. The reason becomes one
+     * line of at most {@link LastFailure#MAX_REASON_BYTES}. A server before format version 7 ignores it.
+     */
+    public void nack(String reason) {
+        nackMessage(Outcome.REQUEUE, Nack.QUEUE_BACKOFF, reason);
+    }
+
+    /** As {@link #nack(String)}, with {@link #reasonOf} the exception. */
+    public void nack(Throwable cause) {
+        nack(reasonOf(cause));
+    }
+
+    /**
+     * Returns the reason that this client gives for an exception: its type and message. It is empty if {@link
+     * ClientOptions.Builder#exceptionReasons} is off.
+     */
+    public String reasonOf(Throwable cause) {
+        return consumer.reasonOf(cause);
+    }
+
+    /** Dead-letters the message with this reason, or drops it if the queue has no dead-letter queue. */
+    public void discard(String reason) {
+        nack(/* requeue= */ false, /* delayMs= */ 0, reason);
     }
 
     /**
@@ -181,7 +221,7 @@ public final class Delivery {
      * failure.
      */
     public void release() {
-        nackMessage(Outcome.RELEASE, 0);
+        nackMessage(Outcome.RELEASE, 0, "");
     }
 
     /**
@@ -192,18 +232,24 @@ public final class Delivery {
      * @param delayMs the delay before the redelivery, or 0 for none
      */
     public void nack(boolean requeue, long delayMs) {
-        nackMessage(requeue ? Outcome.REQUEUE : Outcome.DISCARD, Math.max(0, delayMs));
+        nack(requeue, delayMs, "");
     }
 
-    private void nackMessage(Outcome outcome, long delayMs) {
+    /** As {@link #nack(boolean, long)}, with a reason as in {@link #nack(String)}. */
+    public void nack(boolean requeue, long delayMs, String reason) {
+        nackMessage(requeue ? Outcome.REQUEUE : Outcome.DISCARD, Math.max(0, delayMs), reason);
+    }
+
+    private void nackMessage(Outcome outcome, long delayMs, @Nullable String reason) {
         decided = true;
-        consumer.nackMessage(this, outcome, delayMs);
+        // Applications pass the message of an exception, which may be null.
+        consumer.nackMessage(this, outcome, delayMs, reason == null ? "" : reason);
     }
 
     /** Nacks the message after its handler threw, unless the handler had settled it. */
-    void failUndecided() {
+    void failUndecided(Throwable thrown) {
         if (!decided) {
-            nack();
+            nack(thrown);
         }
     }
 

@@ -290,7 +290,7 @@ final class DeliveryFlow implements Inbox {
             try {
                 target.handle(message);
             } catch (Throwable thrown) {
-                message.finish(false);
+                message.finish(thrown);
                 message.context().report(thrown);
             }
         });

@@ -80,7 +80,7 @@ final class DeliveryLists {
                 list.forEach(Delivery::ack);
             }
         } catch (Exception | Error e) {
-            list.forEach(list.size() == 1 ? Delivery::failUndecided : Delivery::release);
+            list.forEach(list.size() == 1 ? only -> only.failUndecided(e) : Delivery::release);
             callbacks.error(e);
         }
     }

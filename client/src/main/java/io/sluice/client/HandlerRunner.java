@@ -199,7 +199,7 @@ final class HandlerRunner {
                 delivery.ack();
             }
         } catch (Exception | Error e) {
-            delivery.failUndecided();
+            delivery.failUndecided(e);
             callbacks.error(e);
         }
     }

@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.LastFailure;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -100,5 +101,16 @@ public final class PeekedMessage {
                 letter.getInteger("deliveries"),
                 letter.getInteger("failures"),
                 Instant.parse(letter.getString("time")).toEpochMilli());
+    }
+
+    /** As {@link Delivery#lastFailure}. */
+    public @Nullable LastFailure lastFailure() {
+        JsonObject failure = json.getJsonObject("lastFailure");
+        return failure == null
+                ? null
+                : new LastFailure(
+                        failure.getString("reason"),
+                        Instant.parse(failure.getString("time")).toEpochMilli(),
+                        failure.getString("consumer"));
     }
 }

@@ -111,7 +111,7 @@ final class QueueToAddress {
                 handle.report(result.cause());
                 fail(message, result.cause());
             }
-            message.finish(result.succeeded());
+            message.finish(result.cause());
             settled.complete();
         });
     }

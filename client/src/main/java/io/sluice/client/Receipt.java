@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Nack;
@@ -7,6 +8,7 @@ import io.sluice.protocol.frame.ReceiptsSettled.State;
 import io.sluice.protocol.frame.SettleReceipts.Action;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Acks, nacks or releases (<em>settles</em>) one message that a {@link Receiver} has received. Any client of the tenant
@@ -38,7 +40,25 @@ public final class Receipt {
 
     /** Reports that the message has failed. It is redelivered after the queue's back-off. */
     public CompletableFuture<Boolean> nack() {
-        return settle(Action.REQUEUE, Nack.QUEUE_BACKOFF);
+        return nack("");
+    }
+
+    /**
+     * As {@link #nack()}, with a reason as in {@link Delivery#nack(String)}. A nack after the end of the lease does not
+     * store its reason.
+     */
+    public CompletableFuture<Boolean> nack(String reason) {
+        return settle(Action.REQUEUE, Nack.QUEUE_BACKOFF, reason);
+    }
+
+    /** As {@link Delivery#nack(Throwable)}. */
+    public CompletableFuture<Boolean> nack(Throwable cause) {
+        return nack(channel.reasonOf(cause));
+    }
+
+    /** As {@link Delivery#discard}. */
+    public CompletableFuture<Boolean> discard(String reason) {
+        return settle(Action.DISCARD, 0, reason);
     }
 
     /**
@@ -49,7 +69,12 @@ public final class Receipt {
      * @param delayMs the delay before the redelivery, or 0 for none
      */
     public CompletableFuture<Boolean> nack(boolean requeue, long delayMs) {
-        return settle(requeue ? Action.REQUEUE : Action.DISCARD, Math.max(0, delayMs));
+        return nack(requeue, delayMs, "");
+    }
+
+    /** As {@link #nack(boolean, long)}, with a reason as in {@link #nack(String)}. */
+    public CompletableFuture<Boolean> nack(boolean requeue, long delayMs, String reason) {
+        return settle(requeue ? Action.REQUEUE : Action.DISCARD, Math.max(0, delayMs), reason);
     }
 
     /** Returns the message unprocessed to its position in the queue, at once. This does not count as a failure. */
@@ -77,7 +102,12 @@ public final class Receipt {
     }
 
     private CompletableFuture<Boolean> settle(Action action, long delayMs) {
-        return channel.settle(bytes, action, delayMs).thenApply(state -> state == State.DONE);
+        return settle(action, delayMs, "");
+    }
+
+    private CompletableFuture<Boolean> settle(Action action, long delayMs, @Nullable String reason) {
+        return channel.settle(bytes, action, delayMs, reason == null ? "" : LastFailure.clean(reason))
+                .thenApply(state -> state == State.DONE);
     }
 
     /** Returns the receipt as text, which {@link SluiceClient#receipt} accepts. */

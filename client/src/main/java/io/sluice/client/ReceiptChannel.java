@@ -43,15 +43,16 @@ final class ReceiptChannel implements Channel {
     private @Nullable Link link;
     private @Nullable SluiceException end;
 
-    private record Decision(byte[] receipt, Action action, long delayMs, CompletableFuture<State> outcome) {
+    private record Decision(
+            byte[] receipt, Action action, long delayMs, String reason, CompletableFuture<State> outcome) {
         boolean goesWith(Decision other) {
-            return action == other.action && delayMs == other.delayMs;
+            return action == other.action && delayMs == other.delayMs && reason.equals(other.reason);
         }
     }
 
     private record Commit(List<byte[]> receipts, CompletableFuture<?> outcome, long untilMs) {}
 
-    /** Settlements with the same action and delay, which are sent in one frame. */
+    /** Settlements with the same action, delay and reason, which are sent in one frame. */
     private static final class Batch {
         final List<Decision> decisions = new ArrayList<>();
         boolean inFlight;
@@ -67,8 +68,8 @@ final class ReceiptChannel implements Channel {
     }
 
     /** Settles a message, and returns a future of the server's result. Any thread. */
-    CompletableFuture<State> settle(byte[] receipt, Action action, long delayMs) {
-        Decision decision = new Decision(receipt, action, delayMs, new CompletableFuture<>());
+    CompletableFuture<State> settle(byte[] receipt, Action action, long delayMs, String reason) {
+        Decision decision = new Decision(receipt, action, delayMs, reason, new CompletableFuture<>());
         session.onLoop(() -> gather(decision));
         if (session.callbacks().isClosed()) {
             decision.outcome.completeExceptionally(ClientSession.closed());
@@ -78,7 +79,11 @@ final class ReceiptChannel implements Channel {
 
     /** Requeues a message that the application does not see, without waiting for the outcome. */
     void nackMessage(byte[] receipt, Action action) {
-        var unused = settle(receipt, action, Nack.QUEUE_BACKOFF);
+        var unused = settle(receipt, action, Nack.QUEUE_BACKOFF, "");
+    }
+
+    String reasonOf(Throwable thrown) {
+        return ExceptionReasons.of(thrown, session.options());
     }
 
     /** Renews the leases of a transaction's receipts until it has an outcome, for at most an hour. Any thread. */
@@ -171,7 +176,7 @@ final class ReceiptChannel implements Channel {
                     link,
                     new PendingRequest(
                             frame -> answered(batch, (ReceiptsSettled) frame), refusal -> refused(batch, refusal)),
-                    id -> new SettleReceipts(id, first.action(), first.delayMs(), receipts));
+                    id -> new SettleReceipts(id, first.action(), first.delayMs(), receipts, first.reason()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.client;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.protocol.LastFailure;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -42,5 +43,10 @@ public record ReceivedMessage(
     /** Returns the message's partition, starting at 0. Each partition has its own offsets. */
     public int partition() {
         return receipt.partition();
+    }
+
+    /** As {@link Delivery#lastFailure}. */
+    public @Nullable LastFailure lastFailure() {
+        return LastFailure.of(headers);
     }
 }

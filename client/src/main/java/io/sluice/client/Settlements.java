@@ -42,10 +42,10 @@ final class Settlements {
 
     private volatile long generation;
 
-    /** Tags that are nacked with the same outcome and delay. */
-    private record NackGroup(Outcome outcome, long delayMs, TagRanges tags, List<LongConsumer> applied) {
-        NackGroup(Outcome outcome, long delayMs) {
-            this(outcome, delayMs, new TagRanges(), new ArrayList<>());
+    /** Tags that are nacked with the same outcome, delay and reason. */
+    private record NackGroup(Outcome outcome, long delayMs, String reason, TagRanges tags, List<LongConsumer> applied) {
+        NackGroup(Outcome outcome, long delayMs, String reason) {
+            this(outcome, delayMs, reason, new TagRanges(), new ArrayList<>());
         }
     }
 
@@ -58,15 +58,16 @@ final class Settlements {
     private record Decision(
             @Nullable Outcome outcome,
             long delayMs,
+            String reason,
             Ranges tags,
             List<CompletableFuture<Void>> receipts,
             List<LongConsumer> applied) {
-        Decision(@Nullable Outcome outcome, long delayMs, Ranges tags) {
-            this(outcome, delayMs, tags, new ArrayList<>(), new ArrayList<>());
+        Decision(@Nullable Outcome outcome, long delayMs, String reason, Ranges tags) {
+            this(outcome, delayMs, reason, tags, new ArrayList<>(), new ArrayList<>());
         }
 
         Frame frame(int handle) {
-            return outcome == null ? new Ack(handle, tags) : new Nack(handle, outcome, delayMs, tags);
+            return outcome == null ? new Ack(handle, tags) : new Nack(handle, outcome, delayMs, tags, reason);
         }
     }
 
@@ -147,14 +148,23 @@ final class Settlements {
     }
 
     /** Buffers a nack, and returns the same as {@link #ack}. */
-    synchronized boolean nack(long ofGeneration, long firstTag, long lastTag, Outcome outcome, long delayMs) {
+    boolean nack(long ofGeneration, long firstTag, long lastTag, Outcome outcome, long delayMs) {
+        return nack(ofGeneration, firstTag, lastTag, outcome, delayMs, "");
+    }
+
+    /** @param reason as {@link io.sluice.protocol.LastFailure#clean} returns it */
+    synchronized boolean nack(
+            long ofGeneration, long firstTag, long lastTag, Outcome outcome, long delayMs, String reason) {
         if (ofGeneration != generation) {
             return false;
         }
         boolean first = acks.isEmpty() && nacks.isEmpty();
         NackGroup last = nacks.isEmpty() ? null : nacks.get(nacks.size() - 1);
-        if (last == null || last.outcome() != outcome || last.delayMs() != delayMs) {
-            last = new NackGroup(outcome, delayMs);
+        if (last == null
+                || last.outcome() != outcome
+                || last.delayMs() != delayMs
+                || !last.reason().equals(reason)) {
+            last = new NackGroup(outcome, delayMs, reason);
             nacks.add(last);
         }
         last.tags().add(firstTag, lastTag);
@@ -168,7 +178,13 @@ final class Settlements {
      *     nack
      */
     synchronized boolean nackUndecided(
-            long ofGeneration, long firstTag, long lastTag, Outcome outcome, long delayMs, LongConsumer applied) {
+            long ofGeneration,
+            long firstTag,
+            long lastTag,
+            Outcome outcome,
+            long delayMs,
+            String reason,
+            LongConsumer applied) {
         if (ofGeneration != generation) {
             return false;
         }
@@ -185,7 +201,7 @@ final class Settlements {
         for (int from = decided.nextClearBit(0); from < size; ) {
             int next = decided.nextSetBit(from);
             int to = next < 0 ? size : next;
-            nack(ofGeneration, firstTag + from, firstTag + to - 1, outcome, delayMs);
+            nack(ofGeneration, firstTag + from, firstTag + to - 1, outcome, delayMs, reason);
             from = decided.nextClearBit(to);
         }
         nacks.get(nacks.size() - 1).applied().add(applied);
@@ -200,12 +216,12 @@ final class Settlements {
         List<Decision> decisions = new ArrayList<>();
         for (NackGroup group : nacks) {
             for (Ranges tags : group.tags().drain()) {
-                decisions.add(new Decision(group.outcome(), group.delayMs(), tags));
+                decisions.add(new Decision(group.outcome(), group.delayMs(), group.reason(), tags));
             }
             decisions.get(decisions.size() - 1).applied().addAll(group.applied());
         }
         nacks.clear();
-        acks.drain().forEach(tags -> decisions.add(new Decision(null, 0, tags)));
+        acks.drain().forEach(tags -> decisions.add(new Decision(null, 0, "", tags)));
         if (!decisions.isEmpty()) {
             // Frames are applied in order.
             decisions.get(decisions.size() - 1).receipts().addAll(receipts);

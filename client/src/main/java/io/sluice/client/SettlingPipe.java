@@ -70,7 +70,7 @@ final class SettlingPipe implements Pipe<VertxDelivery> {
             } catch (RuntimeException e) {
                 written = Future.failedFuture(e);
             }
-            return written.andThen(result -> message.finish(result.succeeded()));
+            return written.andThen(result -> message.finish(result.cause()));
         }
 
         @Override

@@ -60,7 +60,7 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
             flow.handler(
                     message -> {
                         handler.handle(message);
-                        message.finish(true);
+                        message.finish(null);
                     },
                     Integer.MAX_VALUE);
         }

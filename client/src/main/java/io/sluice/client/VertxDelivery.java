@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.Interchange;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.frame.Nack.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -78,6 +79,11 @@ public final class VertxDelivery implements VertxMessage {
         return delivery.deadLetter();
     }
 
+    /** As {@link Delivery#lastFailure}. */
+    public @Nullable LastFailure lastFailure() {
+        return delivery.lastFailure();
+    }
+
     /** Acks the message, which marks it as processed. */
     public Future<Void> ack() {
         return settle("acked", Delivery::ack);
@@ -91,6 +97,26 @@ public final class VertxDelivery implements VertxMessage {
     /** As {@link Delivery#nack(boolean, long)}. */
     public Future<Void> nack(boolean requeue, long delayMs) {
         return settle("nacked", each -> each.nack(requeue, delayMs));
+    }
+
+    /** As {@link Delivery#nack(String)}. */
+    public Future<Void> nack(String reason) {
+        return settle("nacked", each -> each.nack(reason));
+    }
+
+    /** As {@link Delivery#nack(Throwable)}. */
+    public Future<Void> nack(Throwable cause) {
+        return settle("nacked", each -> each.nack(cause));
+    }
+
+    /** As {@link Delivery#nack(boolean, long, String)}. */
+    public Future<Void> nack(boolean requeue, long delayMs, String reason) {
+        return settle("nacked", each -> each.nack(requeue, delayMs, reason));
+    }
+
+    /** As {@link Delivery#discard}. */
+    public Future<Void> discard(String reason) {
+        return settle("nacked", each -> each.discard(reason));
     }
 
     /** Returns the message unprocessed to the queue, at once. This does not count as a failure. */
@@ -131,15 +157,15 @@ public final class VertxDelivery implements VertxMessage {
         });
     }
 
-    /** Settles the message by the outcome of its work, unless the application has settled it. */
-    void finish(boolean succeeded) {
-        if (succeeded) {
+    /** Settles the message by the outcome of its work, unless the application has settled it. Null means success. */
+    void finish(@Nullable Throwable failure) {
+        if (failure == null) {
             decide("acked", Delivery::ack);
         } else if (flow.isStopped()) {
             // Undeploying also closes the timers and clients that the work needs, which is not the message's fault.
             decide("released", Delivery::release);
         } else {
-            decide("nacked", Delivery::nack);
+            decide("nacked", each -> each.nack(failure));
         }
     }
 

@@ -385,6 +385,8 @@ public enum FormatFeature {
      * leader logs, replaces that of a million messages.
      */
     ABSENT_SESSIONS_FIRST(7),
+    /** A nack can have a reason, which the log stores and the message refers to. */
+    FAILURE_REASONS(7),
     /** A batch can raise the sequence number of a named producer, for the deduplication of Pulsar's producers. */
     SEQUENCE_STEPS(7),
     /** A stream with {@code keepUnacked} can have {@code compact} and {@code ttlMs}. */

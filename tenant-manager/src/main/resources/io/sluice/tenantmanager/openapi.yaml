@@ -1479,6 +1479,66 @@ paths:
           $ref: "#/components/responses/RedriveStopped"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/failures:
+    get:
+      operationId: listFailures
+      x-permission: consume
+      summary: Group the ready messages of a work queue by the reason of their failure
+      description: >-
+        A group has the messages with the same source queue, the same cause, and the same reason apart from its ids.
+        One request examines the oldest 10,000 messages, or fewer if that takes more than five seconds. The operator
+        sees no reasons, so the operator's groups differ only by source and cause. The reasons that are read count
+        towards the tenant's rate of delivered bytes. While another scan of the tenant runs, the response is 429.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/GroupOrPartition"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/AfterFailures"
+      responses:
+        "200":
+          description: The groups.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Failures"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/failures/{id}/redrive:
+    post:
+      operationId: redriveFailures
+      x-permission: manage
+      summary: Send the dead letters of one group back
+      description: >-
+        Examines messages as `…/failures` does, and sends those of the group back at once. Messages whose target is full
+        or gone stay. An API key also needs the permission to consume the queue. Repeat the request with `after` until
+        `next` is null. After 503, some messages may have been sent, and repeating the request sends the rest.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/GroupOrPartition"
+        - $ref: "#/components/parameters/Queue"
+        - name: id
+          in: path
+          required: true
+          description: The `id` of a group of `…/failures`.
+          schema:
+            type: string
+            pattern: "^[0-9a-f]{16}$"
+        - $ref: "#/components/parameters/AfterFailures"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/FailureRedrive"
+      responses:
+        "200":
+          description: The number of messages that were sent.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FailuresRedriven"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/discard:
     post:
       operationId: discardMessages
@@ -3119,6 +3179,14 @@ components:
         format: int32
         minimum: 1
         maximum: 100
+    AfterFailures:
+      name: after
+      in: query
+      description: The `next` of the previous response.
+      schema:
+        type: integer
+        format: int64
+        minimum: 0
     AfterDeferred:
       name: after
       in: query
@@ -7517,6 +7585,107 @@ components:
         messages:
           type: integer
           format: int64
+    Failures:
+      type: object
+      additionalProperties: true
+      required: [queue, examined, next, groups, ungrouped]
+      properties:
+        queue:
+          type: string
+          description: As `group/queue`.
+        examined:
+          type: integer
+          format: int64
+          description: The number of messages that this request has examined.
+        next:
+          type: [integer, "null"]
+          format: int64
+          description: The value of `after` that examines the following messages; null if there are none.
+        groups:
+          type: array
+          description: The 100 largest of the first 1,000 groups that were found, the largest first.
+          items:
+            $ref: "#/components/schemas/FailureGroup"
+        ungrouped:
+          type: integer
+          format: int64
+          description: The number of examined messages that belong to none of these groups.
+    FailureGroup:
+      type: object
+      additionalProperties: true
+      required: [id, pattern, example, source, cause, messages, first, last]
+      properties:
+        id:
+          type: string
+          description: Names the group in a redrive. It depends only on source, cause and pattern.
+        pattern:
+          type: string
+          description: "The start of the reason, with `#` for each word that has a digit or an `@`; empty without one."
+        example:
+          type: string
+          description: The reason of the newest message.
+        source:
+          type: string
+          description: The queue that the dead letters came from; empty if it was deleted, or for other messages.
+        cause:
+          type: string
+          description: The `reason` of their `deadLetter`; empty for messages that are no dead letters.
+        messages:
+          type: integer
+          format: int64
+        first:
+          type: string
+          description: When the oldest message was dead-lettered, or else failed or was published.
+        last:
+          type: string
+          description: The same for the newest message.
+    FailureRedrive:
+      type: object
+      additionalProperties: false
+      properties:
+        to:
+          type: string
+          description: The name of another queue of the group. By default, each message goes to its source.
+    FailuresRedriven:
+      type: object
+      additionalProperties: true
+      required: [queue, examined, next, to, matched, messages]
+      properties:
+        queue:
+          type: string
+          description: As `group/queue`.
+        examined:
+          type: integer
+          format: int64
+          description: The number of messages that this request has examined.
+        next:
+          type: [integer, "null"]
+          format: int64
+          description: The value of `after` that examines the following messages; null if there are none.
+        to:
+          type: [string, "null"]
+        matched:
+          type: integer
+          format: int64
+          description: The number of examined messages that belong to the group.
+        messages:
+          type: integer
+          format: int64
+          description: How many of these were sent.
+    LastFailure:
+      description: The last failure for which a consumer gave a reason. It is content, as headers and bodies are.
+      type: object
+      additionalProperties: true
+      required: [reason, time, consumer]
+      properties:
+        reason:
+          type: string
+          description: The consumer's text, as one line of at most 1,024 bytes.
+        time:
+          type: string
+        consumer:
+          type: string
+          description: The name of the consumer's client, or else of its API key.
     RedriveStopped:
       type: object
       additionalProperties: true
@@ -7774,6 +7943,8 @@ components:
           description: The size of the message, which may be approximate.
         deadLetter:
           $ref: "#/components/schemas/DeadLetter"
+        lastFailure:
+          $ref: "#/components/schemas/LastFailure"
         key:
           type: string
         headers:

@@ -11,6 +11,7 @@ import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Operations.SessionStateChange;
 import io.sluice.gateway.spi.Operations.SubscribeResult;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.RequeueReason;
 import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.Browse;
 import io.sluice.protocol.frame.Browsed;
@@ -98,7 +99,8 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
         } else if (frame instanceof Ack ack) {
             session.settle(ack.handle(), null, 0, ack.tags());
         } else if (frame instanceof Nack nack) {
-            session.settle(nack.handle(), nack.outcome(), nack.delayMs(), nack.tags());
+            session.settle(
+                    nack.handle(), nack.outcome(), RequeueReason.NONE, nack.delayMs(), nack.tags(), nack.reason());
         } else if (frame instanceof FlushAcks flush) {
             session.flushAcks(flush.handle());
         } else if (frame instanceof OpenProducer open) {
@@ -169,7 +171,8 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
             int id = it.requestId();
             ask(
                     id,
-                    ops -> ops.settleReceipts(it.action(), it.delayMs(), it.receipts()),
+                    ops -> ops.settleReceipts(
+                            it.action(), RequeueReason.NONE, it.delayMs(), it.receipts(), it.reason()),
                     states -> new ReceiptsSettled(id, states));
         } else if (frame instanceof Browse it) {
             ask(

@@ -119,6 +119,11 @@ final class JsonFields {
         return otherwise;
     }
 
+    /** Returns the reason of a nack, or an empty string. Any text is valid, because the core cleans it. */
+    String reason() {
+        return object.getValue("reason") instanceof String text ? text : string("reason", "");
+    }
+
     /** Refuses half a surrogate pair, which has no UTF-8 encoding and would be stored as a question mark. */
     private void checkText(String field, String text) {
         for (int i = 0; i < text.length(); i++) {

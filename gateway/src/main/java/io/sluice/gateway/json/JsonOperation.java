@@ -88,6 +88,9 @@ final class JsonOperation {
         if (name.equals("postpone") && value.equals(true) && !fields.is("outcome", "release")) {
             return scope.ignored("postpone without release");
         }
+        if (name.equals("reason") && !value.equals("") && !isFailure(fields)) {
+            return scope.ignored("reason without a failure");
+        }
         if (!name.equals("delayMs") || !(value instanceof Number delayMs) || delayMs.longValue() == 0) {
             return null;
         }
@@ -98,6 +101,12 @@ final class JsonOperation {
         }
         boolean atOnce = fields.is("action", "ack") || fields.is("action", "discard") || fields.is("action", "release");
         return atOnce && reads("action") ? scope.ignored("delayMs with ack or discard or release") : null;
+    }
+
+    private boolean isFailure(JsonFields fields) {
+        return reads("outcome")
+                ? !fields.is("outcome", "release")
+                : fields.is("action", "requeue") || fields.is("action", "discard");
     }
 
     /** Returns the report for a query parameter of an HTTP call. */

@@ -3,6 +3,7 @@ package io.sluice.gateway.json;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.RequeueReason;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Nack;
@@ -74,11 +75,13 @@ final class JsonPulls {
         long delayMs = action == Action.EXTEND || action == Action.KEEP
                 ? fields.required("delayMs", 0, Receive.MAX_LEASE_MS)
                 : fields.number("delayMs", Nack.QUEUE_BACKOFF, 0, MessageValidator.MAX_DURATION_MS);
+        String reason = fields.reason();
         if (fields.problem() == null) {
             Object id = fields.id();
             client.answer(
                     id,
-                    connection.ask(session -> session.settleReceipts(action, delayMs, receipts)),
+                    connection.ask(
+                            session -> session.settleReceipts(action, RequeueReason.NONE, delayMs, receipts, reason)),
                     states -> JsonFrames.receiptsSettled(id, states));
         }
     }

@@ -43,7 +43,7 @@ final class JsonRequestParser {
             "op id tenant client heartbeatMs resumeToken durability partitions holds ackOverdue activeConsumer",
             "group producer seq overRate forget ack publish settle",
             "subscription filter where start expireAfterMs exclusive seek mode durable delete",
-            "consumer consumerId prefetch prefetchBytes lastTag received tags outcome requeue postpone",
+            "consumer consumerId prefetch prefetchBytes lastTag received tags outcome requeue postpone reason",
             "messageId afterMs atMs owner checkAfterMs partition after token",
             "maxMessages maxBytes waitMs leaseMs action receipts to count timeoutMs");
 

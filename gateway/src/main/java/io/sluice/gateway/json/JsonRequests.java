@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.RequeueReason;
 import io.sluice.gateway.spi.WireReceiver;
 import io.sluice.metrics.IgnoredSetting;
 import io.sluice.protocol.Message;
@@ -327,8 +328,9 @@ final class JsonRequests implements WireReceiver {
         long ofRelease = nack && fields.flag("postpone", false) ? Nack.QUEUE_BACKOFF : 0;
         long delayMs = outcome == Nack.Outcome.RELEASE ? ofRelease : given;
         Ranges tags = tags(fields);
+        String reason = nack ? fields.reason() : "";
         if (fields.problem() == null) {
-            connection.run(session -> session.settle(handle, outcome, delayMs, tags));
+            connection.run(session -> session.settle(handle, outcome, RequeueReason.NONE, delayMs, tags, reason));
         }
     }
 

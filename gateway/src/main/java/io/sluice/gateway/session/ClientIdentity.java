@@ -28,6 +28,10 @@ final class ClientIdentity {
         }
     }
 
+    String name() {
+        return name;
+    }
+
     /** Returns the client's row in the list of clients. */
     NodeClients.Client listed(AcceptedLogin login, Session session) {
         return new NodeClients.Client(

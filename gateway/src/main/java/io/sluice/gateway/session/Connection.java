@@ -249,6 +249,11 @@ final class Connection implements ClientConnection, ClientList.Listed {
         identity.setName(name);
     }
 
+    @Override
+    public String clientName() {
+        return identity.name();
+    }
+
     /** Returns what operators see of the client, or null if the client has no session. */
     @Override
     public NodeClients.@Nullable Client view() {

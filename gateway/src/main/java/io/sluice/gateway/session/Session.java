@@ -56,6 +56,7 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.DeferredPage;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
@@ -207,18 +208,21 @@ final class Session implements Operations {
     }
 
     @Override
-    public void settle(int handle, Nack.@Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags) {
+    public void settle(
+            int handle, Nack.@Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags, String why) {
         ClientConsumer consumer = findOrReportViolation(consumers::get, handle, outcome == null ? "ACK" : "NACK");
         if (consumer != null) {
+            boolean fails = outcome != null && outcome != Nack.Outcome.RELEASE;
+            FailureReason failure = fails ? scope.failureReason(why) : null;
             if (outcome == Nack.Outcome.REQUEUE) {
                 if (reason == RequeueReason.NONE && IgnoredOptions.skipsBackoff(scope, delayMs)) {
                     IgnoredOptions.skippedBackoff(scope, consumer.view().queue());
                 }
-                consumer.settle(TransactionTarget.outcome(outcome), reason.logged(), delayMs, tags);
+                consumer.settle(TransactionTarget.outcome(outcome), reason.logged(), delayMs, tags, failure);
             } else {
                 // The protocol's reason and delay apply only to a requeue.
                 ReturnReason logged = postpones(outcome, delayMs) ? ReturnReason.POSTPONED : ReturnReason.NONE;
-                consumer.settle(TransactionTarget.outcome(outcome), logged, 0, tags);
+                consumer.settle(TransactionTarget.outcome(outcome), logged, 0, tags, failure);
             }
         }
     }
@@ -277,8 +281,9 @@ final class Session implements Operations {
 
     @Override
     public Future<List<ReceiptsSettled.State>> settleReceipts(
-            SettleReceipts.Action action, RequeueReason reason, long delayMs, List<byte[]> receipts) {
-        return pulls.settle(action, reason.logged(), delayMs, receipts);
+            SettleReceipts.Action action, RequeueReason reason, long delayMs, List<byte[]> receipts, String why) {
+        boolean fails = action == SettleReceipts.Action.REQUEUE || action == SettleReceipts.Action.DISCARD;
+        return pulls.settle(action, reason.logged(), delayMs, receipts, fails ? scope.failureReason(why) : null);
     }
 
     @Override

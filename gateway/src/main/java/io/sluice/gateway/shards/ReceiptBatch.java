@@ -3,9 +3,13 @@ package io.sluice.gateway.shards;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.FailureReason;
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +29,16 @@ final class ReceiptBatch {
     ReceiptBatch(ShardLink shards, Route route, List<ReceiptSettles.Waiting> settlements) {
         this.settlements = settlements;
         long sender = shards.senders().add(this::on);
+        Map<Integer, FailureReason> reasons = new HashMap<>();
+        for (int i = 0; i < settlements.size(); i++) {
+            FailureReason failure = settlements.get(i).failure();
+            if (failure != null) {
+                reasons.put(i, failure);
+            }
+        }
         Payload settle = new SettleReceiptsCommand(
-                settlements.stream().map(ReceiptSettles.Waiting::settlement).toList());
+                settlements.stream().map(ReceiptSettles.Waiting::settlement).toList(),
+                FailureReasons.of(reasons, settlements.size()));
         ShardCommand command = shards.command(route, sender, settle);
         this.request = new RetriedCommand(shards, route, command, MAX_REPEATS, () -> answer(i -> null));
     }

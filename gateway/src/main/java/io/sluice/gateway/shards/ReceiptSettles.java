@@ -1,12 +1,16 @@
 package io.sluice.gateway.shards;
 
 import io.sluice.gateway.spi.LoopTurn;
+import io.sluice.queuegroups.api.command.FailureReason;
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand.Settlement;
 import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +36,7 @@ public final class ReceiptSettles {
      *
      * @param outcome see {@link #settle}
      */
-    record Waiting(Settlement settlement, Consumer<@Nullable Boolean> outcome) {}
+    record Waiting(Settlement settlement, @Nullable FailureReason failure, Consumer<@Nullable Boolean> outcome) {}
 
     public ReceiptSettles(ShardLink shards, LoopTurn turn) {
         this.shards = shards;
@@ -64,19 +68,30 @@ public final class ReceiptSettles {
      * @param outcome receives true if the receipt was still valid and the message is now settled, false if it was not,
      *     or null if the shard does not respond
      */
-    public void settle(Route route, Settlement settlement, Consumer<@Nullable Boolean> outcome) {
+    public void settle(
+            Route route, Settlement settlement, @Nullable FailureReason failure, Consumer<@Nullable Boolean> outcome) {
         if (gathered.isEmpty()) {
             turn.atEnd(this::flush);
         }
-        gathered.computeIfAbsent(route, to -> new ArrayList<>()).add(new Waiting(settlement, outcome));
+        gathered.computeIfAbsent(route, to -> new ArrayList<>()).add(new Waiting(settlement, failure, outcome));
     }
 
     private void flush() {
         Map<Route, List<Waiting>> batches = gathered;
         gathered = new LinkedHashMap<>();
         batches.forEach((route, all) -> {
-            for (int from = 0; from < all.size(); from += MAX_IN_COMMAND) {
-                new ReceiptBatch(shards, route, all.subList(from, Math.min(all.size(), from + MAX_IN_COMMAND))).send();
+            int from = 0;
+            Set<FailureReason> reasons = new HashSet<>();
+            for (int end = 1; end <= all.size(); end++) {
+                FailureReason failure = all.get(end - 1).failure;
+                if (failure != null) {
+                    reasons.add(failure);
+                }
+                if (end == all.size() || end - from == MAX_IN_COMMAND || reasons.size() == FailureReasons.MAX_COUNT) {
+                    new ReceiptBatch(shards, route, all.subList(from, end)).send();
+                    from = end;
+                    reasons.clear();
+                }
             }
         });
     }

@@ -2,6 +2,8 @@ package io.sluice.gateway.shards;
 
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.FailureReason;
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -9,7 +11,9 @@ import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.TimeoutState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,15 +56,21 @@ public final class SettleBatcher {
             long lastFrame,
             long tags,
             List<Settlement> settlements,
-            @Nullable List<ClientTags> sent) {}
+            @Nullable List<ClientTags> sent,
+            Map<Integer, FailureReason> reasons) {}
 
-    private record Pending(long lastFrame, long acks, List<Settlement> settlements, ShardCommand command) {}
+    private record Pending(
+            long lastFrame, long acks, List<Settlement> settlements, ShardCommand command, long reasonBytes) {}
 
     private final Target target;
     private final int epoch;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private List<Settlement> gathered = new ArrayList<>();
     private @Nullable List<ClientTags> gatheredSent;
+    /** The reasons of nacks by their index in {@link #gathered}. */
+    private Map<Integer, FailureReason> gatheredReasons = Map.of();
+
+    private long reasonBytes;
     private final ArrayDeque<Batch> unsent = new ArrayDeque<>();
     private int gatheredCount;
     private long gatheredTags;
@@ -130,14 +140,17 @@ public final class SettleBatcher {
     /** Counts one ACK or NACK frame; call it after its ranges were added. */
     public void frameDone() {
         frames++;
-        if (gatheredTags >= MAX_RUNS * tagsPerRun) {
+        // Each message that gets a reason becomes a run of its own.
+        double runs = gatheredReasons.isEmpty() ? gatheredTags / tagsPerRun : gatheredTags;
+        if (runs >= MAX_RUNS || gatheredReasons.size() >= FailureReasons.MAX_COUNT) {
             endBatch();
         }
     }
 
     private void endBatch() {
         if (!gathered.isEmpty() || gatheredSent != null) {
-            unsent.addLast(new Batch(frames, gatheredTags, gathered, gatheredSent));
+            unsent.addLast(new Batch(frames, gatheredTags, gathered, gatheredSent, gatheredReasons));
+            gatheredReasons = Map.of();
             gatheredSent = null;
             gathered = new ArrayList<>();
             gatheredTags = 0;
@@ -154,7 +167,9 @@ public final class SettleBatcher {
         openTags += lastTag - firstTag + 1;
         int lastIndex = gathered.size() - 1;
         // Timeouts are not merged into ranges, because the shard requeues only one message for each timeout.
-        if (lastIndex >= 0 && !reason.isTimeout()) {
+        if (lastIndex >= 0
+                && !reason.isTimeout()
+                && (gatheredReasons.isEmpty() || !gatheredReasons.containsKey(lastIndex))) {
             Settlement before = gathered.get(lastIndex);
             if (before.outcome() == outcome
                     && before.reason() == reason
@@ -166,6 +181,22 @@ public final class SettleBatcher {
         }
         gathered.add(next);
         gatheredCount++;
+    }
+
+    /** Adds a nack with its reason. */
+    public void add(Settlement nack, FailureReason reason) {
+        gatheredReasons = gatheredReasons.isEmpty() ? new HashMap<>() : gatheredReasons;
+        gatheredReasons.put(gathered.size(), reason);
+        reasonBytes += reason.heapBytes();
+        gatheredTags += nack.lastTag() - nack.firstTag() + 1;
+        openTags += nack.lastTag() - nack.firstTag() + 1;
+        gathered.add(nack);
+        gatheredCount++;
+    }
+
+    /** Estimates the heap of the reasons that the shard has not applied yet. */
+    public long reasonBytes() {
+        return reasonBytes;
     }
 
     /**
@@ -226,10 +257,16 @@ public final class SettleBatcher {
         Batch batch = unsent.removeFirst();
         gatheredCount -= batch.settlements.size() + (batch.sent == null ? 0 : 1);
         int frameCount = (int) (batch.lastFrame - sentFrames);
-        ShardCommand command = target.command(
-                new SettleCommand(epoch, batch.lastFrame, frameCount, batch.settlements, batch.sent, timeoutState));
+        FailureReasons reasons = FailureReasons.of(batch.reasons, batch.settlements.size());
+        ShardCommand command = target.command(new SettleCommand(
+                epoch, batch.lastFrame, frameCount, batch.settlements, batch.sent, timeoutState, reasons));
         sentFrames = batch.lastFrame;
-        pending.addLast(new Pending(batch.lastFrame, batch.tags, batch.settlements, command));
+        long bytes = batch.reasons.isEmpty()
+                ? 0
+                : batch.reasons.values().stream()
+                        .mapToLong(FailureReason::heapBytes)
+                        .sum();
+        pending.addLast(new Pending(batch.lastFrame, batch.tags, batch.settlements, command, bytes));
         unappliedAcks += batch.tags;
         boolean mayWait = stays && unsent.isEmpty() && areAcks(batch.settlements) && target.mayWait(unappliedAcks);
         target.send(mayWait ? command.deferrable() : command);
@@ -253,6 +290,7 @@ public final class SettleBatcher {
             appliedFrames = head.lastFrame;
             unappliedAcks -= head.acks;
             openTags -= head.acks;
+            reasonBytes -= head.reasonBytes;
             pending.removeFirst();
             progressed = true;
         }

@@ -129,6 +129,11 @@ public interface ClientConnection {
     /** Sets the client's name if its login had none, for protocols in which a client names itself after the login. */
     void nameClient(String name);
 
+    /** Returns the name that the client gave itself, or an empty string. */
+    default String clientName() {
+        return "";
+    }
+
     /** Replaces {@link Login#silenceMs}, for protocols that agree on heartbeats after the login. */
     void permitSilence(int silenceMs);
 

@@ -158,7 +158,17 @@ public interface Operations {
      *
      * @param reason the reason for a requeue; any other than {@code NONE} replaces the delay
      */
-    void settle(int handle, @Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags);
+    default void settle(int handle, @Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags) {
+        settle(handle, outcome, reason, delayMs, tags, "");
+    }
+
+    /**
+     * Settles pushed deliveries.
+     *
+     * @param why the client's text for a requeue or a discard, or empty. Any text is valid; see {@link
+     *     io.sluice.protocol.LastFailure#clean}
+     */
+    void settle(int handle, @Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags, String why);
 
     /**
      * Acks messages of a stream for the subscription of a consumer, wherever they are: at any consumer, requeued,
@@ -215,7 +225,14 @@ public interface Operations {
      *
      * @param reason the reason for a requeue; any other than {@code NONE} replaces the delay
      */
-    Future<List<State>> settleReceipts(Action action, RequeueReason reason, long delayMs, List<byte[]> receipts);
+    default Future<List<State>> settleReceipts(
+            Action action, RequeueReason reason, long delayMs, List<byte[]> receipts) {
+        return settleReceipts(action, reason, delayMs, receipts, "");
+    }
+
+    /** Settles pulled messages by their receipts, with the client's text for a requeue or a discard. */
+    Future<List<State>> settleReceipts(
+            Action action, RequeueReason reason, long delayMs, List<byte[]> receipts, String why);
 
     Future<Page> browse(String queue, long after, int maxMessages, String where);
 

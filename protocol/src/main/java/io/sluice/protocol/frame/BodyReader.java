@@ -101,6 +101,10 @@ final class BodyReader {
         return has(Integer.BYTES) ? u32(field) : 0;
     }
 
+    String optionalString(String field) {
+        return has(Short.BYTES) ? string(field) : "";
+    }
+
     long i64(String field) {
         return take(field, 8) ? in.getLong(at - 8) : 0;
     }

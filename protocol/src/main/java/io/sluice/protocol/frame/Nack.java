@@ -7,8 +7,10 @@ import io.netty.buffer.ByteBuf;
  *
  * @param delayMs before the redelivery, {@link #QUEUE_BACKOFF} for the queue's own back-off; without meaning except for
  *     {@link Outcome#REQUEUE}, and for the release of a message that {@link AckOverdue} has named
+ * @param reason why the messages failed, or empty; see {@link io.sluice.protocol.LastFailure}. Unless it is empty, it
+ *     follows the tags. A release ignores it, and so does a server before format version 7
  */
-public record Nack(int handle, Outcome outcome, long delayMs, Ranges tags) implements Frame {
+public record Nack(int handle, Outcome outcome, long delayMs, Ranges tags, String reason) implements Frame {
     public static final long QUEUE_BACKOFF = -1;
 
     /**
@@ -44,6 +46,11 @@ public record Nack(int handle, Outcome outcome, long delayMs, Ranges tags) imple
         }
     }
 
+    /** Without a reason. */
+    public Nack(int handle, Outcome outcome, long delayMs, Ranges tags) {
+        this(handle, outcome, delayMs, tags, "");
+    }
+
     /** @deprecated Name the {@link Outcome}. */
     @Deprecated
     public Nack(int handle, boolean discard, long delayMs, Ranges tags) {
@@ -63,7 +70,7 @@ public record Nack(int handle, Outcome outcome, long delayMs, Ranges tags) imple
         if (delayMs < QUEUE_BACKOFF) {
             in.fail("delayMs must be -1 or more, got " + delayMs);
         }
-        return new Nack(handle, outcome, delayMs, Ranges.read(in));
+        return new Nack(handle, outcome, delayMs, Ranges.read(in), in.optionalString("reason"));
     }
 
     @Override
@@ -75,5 +82,8 @@ public record Nack(int handle, Outcome outcome, long delayMs, Ranges tags) imple
     public void writeBody(ByteBuf out) {
         out.writeInt(handle).writeByte(1 + outcome.ordinal()).writeLong(delayMs);
         tags.write(out);
+        if (!reason.isEmpty()) {
+            BodyWriter.string(out, reason);
+        }
     }
 }

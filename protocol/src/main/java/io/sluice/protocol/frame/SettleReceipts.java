@@ -11,9 +11,16 @@ import java.util.List;
  * @param delayMs for {@link Action#REQUEUE} before the redelivery, or {@link Nack#QUEUE_BACKOFF}; for
  *     {@link Action#EXTEND} and {@link Action#KEEP} until the end of the lease, from now on
  * @param receipts at most {@link #MAX_RECEIPTS}, from any connection of the tenant
+ * @param reason as in {@link Nack}. Unless it is empty, it follows the receipts
  */
-public record SettleReceipts(int requestId, Action action, long delayMs, List<byte[]> receipts) implements Frame {
+public record SettleReceipts(int requestId, Action action, long delayMs, List<byte[]> receipts, String reason)
+        implements Frame {
     public static final int MAX_RECEIPTS = Receive.MAX_MESSAGES;
+
+    /** Without a reason. */
+    public SettleReceipts(int requestId, Action action, long delayMs, List<byte[]> receipts) {
+        this(requestId, action, delayMs, receipts, "");
+    }
 
     /** On the wire: 1 + ordinal. */
     public enum Action {
@@ -50,7 +57,7 @@ public record SettleReceipts(int requestId, Action action, long delayMs, List<by
         if (delayMs < (action == Action.EXTEND || action == Action.KEEP ? 0 : Nack.QUEUE_BACKOFF)) {
             in.fail("delayMs of " + action + " must not be " + delayMs);
         }
-        return new SettleReceipts(requestId, action, delayMs, readReceipts(in));
+        return new SettleReceipts(requestId, action, delayMs, readReceipts(in), in.optionalString("reason"));
     }
 
     static List<byte[]> readReceipts(BodyReader in) {
@@ -79,5 +86,8 @@ public record SettleReceipts(int requestId, Action action, long delayMs, List<by
     public void writeBody(ByteBuf out) {
         out.writeInt(requestId).writeByte(1 + action.ordinal()).writeLong(delayMs);
         writeReceipts(receipts, out);
+        if (!reason.isEmpty()) {
+            BodyWriter.string(out, reason);
+        }
     }
 }

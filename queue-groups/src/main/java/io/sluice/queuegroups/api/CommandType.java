@@ -160,6 +160,7 @@ public enum CommandType {
                         | (FormatFeature.UNRESUMABLE_CONSUMERS.isIn(layout) ? 0b10 : 0)
                         | (FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b100 : 0);
             case SETTLE -> settleFlags(layout);
+            case SETTLE_RECEIPTS -> reasonsFlag(layout);
             case ATTACH_CONSUMER -> FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b1 : 0;
             case UNSUBSCRIBE -> unsubscribeFlags(layout);
             case CHANGE_PRESENCE -> FormatFeature.AWAITED_CLIENTS.isIn(layout) ? 0b1 : 0;
@@ -232,7 +233,12 @@ public enum CommandType {
 
     private static int settleFlags(int layout) {
         return (FormatFeature.MERGED_CONSUMERS.isIn(layout) ? 0b11 : 0b1)
-                | (FormatFeature.TIMED_OUT_CONSUMERS.isIn(layout) ? 0b1100 : 0);
+                | (FormatFeature.TIMED_OUT_CONSUMERS.isIn(layout) ? 0b1100 : 0)
+                | reasonsFlag(layout);
+    }
+
+    private static int reasonsFlag(int layout) {
+        return FormatFeature.FAILURE_REASONS.isIn(layout) ? 0b10000 : 0;
     }
 
     private static int unsubscribeFlags(int layout) {

@@ -46,6 +46,7 @@ public sealed interface Effect
      *     a share of the run's bytes
      * @param deadLetter in a dead-letter queue, where the messages came from; otherwise null
      * @param firstOffset the first message's offset in a stream; 0 in other queue types
+     * @param failure why the message last failed, or null; {@code count} is then 1
      */
     record Deliver(
             long sender,
@@ -62,7 +63,8 @@ public sealed interface Effect
             long bytes,
             @Nullable DeadLetter deadLetter,
             long firstOffset,
-            int failureCount)
+            int failureCount,
+            @Nullable FailureRef failure)
             implements Effect {}
 
     /**

@@ -31,6 +31,12 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     /** Messages of a queue, for inspection. They are not delivered, and no counter changes. */
     public static final ShardQuestion<Peek, PeekedMessages> PEEK =
             new ShardQuestion<>(6, Peek.class, PeekedMessages.class, "peeked", Retry.BRIEF);
+    /**
+     * Like {@link #PEEK}, but the content of a message has only the headers of its last failure, or is empty. From
+     * format version 7 on.
+     */
+    public static final ShardQuestion<Peek, PeekedMessages> FAILURES =
+            new ShardQuestion<>(75, Peek.class, PeekedMessages.class, "failures", Retry.BRIEF);
 
     /** The named subscriptions of a topic, ordered by name. */
     public static final ShardQuestion<SubscriptionList.Query, SubscriptionList> SUBSCRIPTIONS =

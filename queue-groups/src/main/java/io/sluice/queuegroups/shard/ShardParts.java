@@ -271,7 +271,7 @@ final class ShardParts {
     private Forwarder newForwarder() {
         OutboxStats stats = new OutboxStats(shard, env.meters(), env.tenants(), clock);
         int maxBytes = Math.min(env.log().batchBytes(), env.log().maxEntryBytes() / 2);
-        OutboxReader reader = new OutboxReader(messages, maxBytes);
+        OutboxReader reader = new OutboxReader(messages, maxBytes, env.tenants()::encrypts);
         ForwardRounds rounds = new ForwardRounds(context, leader, reader, node.router(), env, stats);
         return new Forwarder(context, leader, rounds, stats);
     }

@@ -4,7 +4,6 @@ import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.IdleQueues;
 import io.sluice.queuegroups.api.Peek;
-import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports;
@@ -16,6 +15,7 @@ import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.ShardAsk;
 import io.sluice.queuegroups.machine.RouteProbes;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.shard.dispatch.DeferredReader;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
@@ -28,6 +28,7 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -75,7 +76,10 @@ final class ShardResponses {
         add(
                 ShardQuestion.STREAM_PRODUCERS,
                 query -> ofGroup(query.groupId(), machine -> machine.groups().producers(query)));
-        add(ShardQuestion.PEEK, query -> peek(query, readers.peeks));
+        add(ShardQuestion.PEEK, query -> peek(query).compose(stored -> readers.peeks.read(query, stored)));
+        add(
+                ShardQuestion.FAILURES,
+                query -> peek(query).compose(stored -> readers.peeks.readOnlyFailures(query, stored)));
         add(
                 ShardQuestion.DEFERRED,
                 query -> ofGroup(query.groupId(), machine -> machine.deferred().page(query, nowMs(machine)))
@@ -240,12 +244,12 @@ final class ShardResponses {
                         .toList());
     }
 
-    private Future<PeekedMessages> peek(Peek peek, PeekReader peeks) {
+    private Future<List<StoredMessage>> peek(Peek peek) {
         return turns.ask(
                         peek.groupId(),
                         machine -> Optional.ofNullable(machine.queues().peek(peek)))
                 .compose(stored -> stored.isPresent()
-                        ? peeks.read(peek, stored.get())
+                        ? Future.succeededFuture(stored.get())
                         : Future.failedFuture(ShardRequests.refusal(ErrorCode.NOT_FOUND, "no such queue")));
     }
 

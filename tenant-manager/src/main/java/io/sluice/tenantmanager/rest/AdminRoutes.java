@@ -36,6 +36,7 @@ import io.sluice.tenantmanager.rest.queues.ClientStateHandlers;
 import io.sluice.tenantmanager.rest.queues.ConsumerGroupHandler;
 import io.sluice.tenantmanager.rest.queues.DecisionHandlers;
 import io.sluice.tenantmanager.rest.queues.DeletionHandlers;
+import io.sluice.tenantmanager.rest.queues.FailureHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
 import io.sluice.tenantmanager.rest.queues.MessageHandlers;
 import io.sluice.tenantmanager.rest.queues.OffsetResetHandler;
@@ -148,6 +149,7 @@ public final class AdminRoutes {
         addShardState(handlers, control, changes, shards);
         RedriveArrivals arrivals = new RedriveArrivals(vertx, control.state(), shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards), arrivals));
+        new FailureHandlers(control, changes, admission, arrivals, services.pages()).addTo(handlers);
 
         NodeHandlers nodes = new NodeHandlers(control.state(), changes, cluster);
         addOperator(

@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.tenantmanager.spi.NodeClients;
@@ -40,7 +41,11 @@ public interface ClientConsumer extends ConsumerControl {
      * Passes an ACK or NACK of the client on to the shards. A tag that the client was never sent is a protocol
      * violation.
      */
-    void settle(Outcome outcome, ReturnReason reason, long delayMs, Ranges tags);
+    void settle(Outcome outcome, ReturnReason reason, long delayMs, Ranges tags, @Nullable FailureReason failure);
+
+    default void settle(Outcome outcome, ReturnReason reason, long delayMs, Ranges tags) {
+        settle(outcome, reason, delayMs, tags, null);
+    }
 
     /**
      * Translates a range of the client's tags to those of the shards, for a transaction that settles them. Returns an

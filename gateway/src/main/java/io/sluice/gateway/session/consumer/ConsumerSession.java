@@ -27,6 +27,7 @@ import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
@@ -158,10 +159,11 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     }
 
     @Override
-    public void settle(Outcome outcome, ReturnReason reason, long delayMs, Ranges tags) {
+    public void settle(
+            Outcome outcome, ReturnReason reason, long delayMs, Ranges tags, @Nullable FailureReason failure) {
         if (state == State.ACTIVE) {
             deliveries.ackTimeout().onSettling(outcome, reason, tags);
-            settlements.settle(handle, outcome, reason, delayMs, tags);
+            settlements.settle(handle, outcome, reason, delayMs, tags, failure);
         }
     }
 

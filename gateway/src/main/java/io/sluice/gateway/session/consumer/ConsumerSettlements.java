@@ -8,8 +8,11 @@ import io.sluice.gateway.shards.SettleBatcher;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the settlements of one {@link ConsumerSession} to its shard. Settlements are grouped into numbered
@@ -32,6 +35,7 @@ public final class ConsumerSettlements {
     private boolean flushScheduled;
     private boolean requeuedAny;
     private boolean closed;
+    private long chargedBytes;
 
     ConsumerSettlements(
             SessionScope scope,
@@ -72,7 +76,13 @@ public final class ConsumerSettlements {
      * Checks one ACK or NACK of the client, and adds it as one frame, even if it has no tags. Disconnects a client that
      * piles up far more settlements than it has deliveries. Not used for a part of a merged consumer.
      */
-    void settle(int handle, Outcome outcome, ReturnReason reason, long delayMs, Ranges tags) {
+    void settle(
+            int handle,
+            Outcome outcome,
+            ReturnReason reason,
+            long delayMs,
+            Ranges tags,
+            @Nullable FailureReason failure) {
         if (tags.count() == 0) {
             batcher.frameDone();
             return;
@@ -85,7 +95,7 @@ public final class ConsumerSettlements {
         }
         long openBefore = batcher.openTags();
         for (int i = 0; i < tags.count(); i++) {
-            add(outcome, reason, delayMs, tags.first(i), tags.last(i));
+            add(outcome, reason, delayMs, tags.first(i), tags.last(i), failure);
         }
         batcher.frameDone();
         if (batcher.gatheredCount() > 2 * deliveries.unacked().peakPrefetch() + Ranges.MAX_COUNT) {
@@ -101,8 +111,24 @@ public final class ConsumerSettlements {
      * before the shard has applied the frame.
      */
     public void add(Outcome outcome, ReturnReason reason, long delayMs, long firstTag, long lastTag) {
+        add(outcome, reason, delayMs, firstTag, lastTag, null);
+    }
+
+    /** The same with the reason of a nack, which is charged to the tenant's heap until the shard has applied it. */
+    public void add(
+            Outcome outcome,
+            ReturnReason reason,
+            long delayMs,
+            long firstTag,
+            long lastTag,
+            @Nullable FailureReason failure) {
         int before = batcher.gatheredCount();
-        batcher.add(outcome, reason, delayMs, firstTag, lastTag);
+        if (failure == null) {
+            batcher.add(outcome, reason, delayMs, firstTag, lastTag);
+        } else {
+            batcher.add(new Settlement(outcome, reason, delayMs, firstTag, lastTag), failure);
+            chargeReasons();
+        }
         scope.flow.operations.settled(batcher.gatheredCount() - before);
         onSettled(outcome, firstTag, lastTag);
     }
@@ -139,8 +165,17 @@ public final class ConsumerSettlements {
 
     /** The shard has applied a command, so frames that have waited for that may follow. */
     void onApplied() {
+        chargeReasons();
         if (!delay.isActive() || batcher.isBehind()) {
             flush();
+        }
+    }
+
+    private void chargeReasons() {
+        long bytes = closed ? 0 : batcher.reasonBytes();
+        if (bytes != chargedBytes) {
+            scope.heap.unacked.add(bytes - chargedBytes);
+            chargedBytes = bytes;
         }
     }
 
@@ -166,5 +201,6 @@ public final class ConsumerSettlements {
     /** Makes a flush that is still scheduled do nothing. */
     void close() {
         closed = true;
+        chargeReasons();
     }
 }

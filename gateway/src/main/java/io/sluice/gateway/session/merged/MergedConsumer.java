@@ -23,6 +23,7 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.ConsumerRole;
 import io.sluice.queuegroups.api.ShardEvent.AckOverdue;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.tenantmanager.spi.NodeClients;
@@ -183,7 +184,8 @@ public final class MergedConsumer implements ClientConsumer {
     }
 
     @Override
-    public void settle(Outcome outcome, ReturnReason reason, long delayMs, Ranges ranges) {
+    public void settle(
+            Outcome outcome, ReturnReason reason, long delayMs, Ranges ranges, @Nullable FailureReason failure) {
         if (state != State.ACTIVE) {
             return;
         }
@@ -195,7 +197,7 @@ public final class MergedConsumer implements ClientConsumer {
         ackTimeout.timeout.onSettling(outcome, reason, ranges);
         ackTimeout.onSettled(ranges);
         long oldestTag = progress.oldestTag();
-        Refusal end = settlements.settle(outcome, reason, delayMs, ranges);
+        Refusal end = settlements.settle(outcome, reason, delayMs, ranges, failure);
         progress.onSettled(outcome, oldestTag);
         if (end != null) {
             endAndNotify(end.code, end.reason);

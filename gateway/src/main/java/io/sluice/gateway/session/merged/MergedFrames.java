@@ -2,6 +2,7 @@ package io.sluice.gateway.session.merged;
 
 import io.sluice.gateway.shards.SettleBatcher;
 import io.sluice.protocol.frame.Nack;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.TimeoutState;
@@ -9,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers the ACK and NACK frames of a {@link MergedConsumer}, and divides each among the partitions. A <em>frame</em>
@@ -68,6 +70,7 @@ final class MergedFrames {
             Outcome outcome,
             ReturnReason reason,
             long delayMs,
+            @Nullable FailureReason failure,
             List<MergedTags.TagRange> named,
             List<MergedTags.TagRange> followers) {
         Set<ConsumerPart> parts = new LinkedHashSet<>();
@@ -79,9 +82,9 @@ final class MergedFrames {
                 part.requeueFrame = frame;
                 part.session.settlements().recall();
             }
-            add(each, outcome, reason, delayMs);
+            add(each, outcome, reason, delayMs, failure);
         }
-        followers.forEach(each -> add(each, Outcome.RELEASE, ReturnReason.NONE, 0));
+        followers.forEach(MergedFrames::addRelease);
         parts.forEach(part -> endShare(part, frame));
     }
 
@@ -91,25 +94,34 @@ final class MergedFrames {
      */
     static void requeueAsFailed(MergedTags.TagRange message, ReturnReason reason, List<MergedTags.TagRange> followers) {
         message.part().session.settlements().recall();
-        add(message, Outcome.REQUEUE, reason, Nack.QUEUE_BACKOFF);
-        followers.forEach(each -> add(each, Outcome.RELEASE, ReturnReason.NONE, 0));
+        add(message, Outcome.REQUEUE, reason, Nack.QUEUE_BACKOFF, null);
+        followers.forEach(MergedFrames::addRelease);
         message.part().session.settlements().endFrame();
     }
 
     /** Requeues messages without a failure, outside the client's frames. */
     static void release(List<MergedTags.TagRange> messages) {
-        messages.forEach(each -> add(each, Outcome.RELEASE, ReturnReason.NONE, 0));
+        messages.forEach(MergedFrames::addRelease);
         messages.stream()
                 .map(MergedTags.TagRange::part)
                 .distinct()
                 .forEach(part -> part.session.settlements().endFrame());
     }
 
-    private static void add(MergedTags.TagRange tags, Outcome outcome, ReturnReason reason, long delayMs) {
+    private static void addRelease(MergedTags.TagRange tags) {
+        add(tags, Outcome.RELEASE, ReturnReason.NONE, 0, null);
+    }
+
+    private static void add(
+            MergedTags.TagRange tags,
+            Outcome outcome,
+            ReturnReason reason,
+            long delayMs,
+            @Nullable FailureReason failure) {
         tags.part()
                 .session
                 .settlements()
-                .add(outcome, reason, delayMs, tags.first() + tags.shift(), tags.last() + tags.shift());
+                .add(outcome, reason, delayMs, tags.first() + tags.shift(), tags.last() + tags.shift(), failure);
     }
 
     private void endShare(ConsumerPart part, long frame) {

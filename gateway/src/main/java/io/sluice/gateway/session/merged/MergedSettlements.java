@@ -4,6 +4,7 @@ import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
@@ -35,7 +36,12 @@ final class MergedSettlements {
     private long lateTag;
 
     /** A settlement that waits for a late partition, and the client's frame that contained it. */
-    private record Waiting(long frame, Settlement settlement) {}
+    private record Waiting(
+            long frame, Settlement settlement, @Nullable FailureReason failure) {
+        long heapBytes() {
+            return WAITING_BYTES + (failure == null ? 0L : failure.heapBytes());
+        }
+    }
 
     MergedSettlements(SessionScope scope, MergedTags tags) {
         this.scope = scope;
@@ -48,18 +54,18 @@ final class MergedSettlements {
      * wait.
      */
     @Nullable
-    Refusal settle(Outcome outcome, ReturnReason reason, long delayMs, Ranges ranges) {
+    Refusal settle(Outcome outcome, ReturnReason reason, long delayMs, Ranges ranges, @Nullable FailureReason failure) {
         List<MergedTags.TagRange> named = new ArrayList<>();
         long frame = frames.beginFrame();
         for (int i = 0; i < ranges.count(); i++) {
             if (!tags.take(ranges.first(i), ranges.last(i), named) && ranges.first(i) <= lateTag) {
                 frames.addBlocker(frame);
-                waiting.add(
-                        new Waiting(frame, new Settlement(outcome, reason, delayMs, ranges.first(i), ranges.last(i))));
-                scope.heap.unacked.add(WAITING_BYTES);
+                waiting.add(new Waiting(
+                        frame, new Settlement(outcome, reason, delayMs, ranges.first(i), ranges.last(i)), failure));
+                scope.heap.unacked.add(waiting.getLast().heapBytes());
             }
         }
-        frames.send(frame, outcome, reason, delayMs, named, takeFollowers(outcome, named));
+        frames.send(frame, outcome, reason, delayMs, failure, named, takeFollowers(outcome, named));
         return waiting.size() <= MAX_WAITING
                 ? null
                 : Refusal.of(
@@ -125,7 +131,7 @@ final class MergedSettlements {
             tags.take(late.firstTag(), late.lastTag(), named);
             if (!named.isEmpty()) {
                 List<MergedTags.TagRange> followers = takeFollowers(late.outcome(), named);
-                frames.send(each.frame, late.outcome(), late.reason(), late.delayMs(), named, followers);
+                frames.send(each.frame, late.outcome(), late.reason(), late.delayMs(), each.failure, named, followers);
             }
         }
     }
@@ -137,7 +143,7 @@ final class MergedSettlements {
     void stopWaiting() {
         lateTag = 0;
         waiting.forEach(each -> frames.removeBlocker(each.frame));
-        scope.heap.unacked.add((long) -WAITING_BYTES * waiting.size());
+        scope.heap.unacked.add(-waiting.stream().mapToLong(Waiting::heapBytes).sum());
         waiting.clear();
     }
 }

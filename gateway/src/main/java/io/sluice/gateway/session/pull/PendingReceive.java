@@ -383,7 +383,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
                             part.firstPosition() + i,
                             action,
                             delayMs);
-                    scope.loop.receipts().settle(route, settlement, held -> {});
+                    scope.loop.receipts().settle(route, settlement, null, held -> {});
                 }
             }
         }

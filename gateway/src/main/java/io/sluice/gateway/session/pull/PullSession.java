@@ -20,6 +20,7 @@ import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
 import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.SettleReceipts;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand.Settlement;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pull receives of one session, and its settlements by receipt. Leases do not belong to the session, and continue
@@ -116,7 +118,7 @@ public final class PullSession {
         WorkerLeases known = Objects.requireNonNull(scope.workerLeases);
         known.renew(nowMs(), nowMs() - msSinceHeld)
                 .forEach((extendMs, due) -> scope.connection
-                        .ask(core -> settle(SettleReceipts.Action.KEEP, ReturnReason.NONE, extendMs, due))
+                        .ask(core -> settle(SettleReceipts.Action.KEEP, ReturnReason.NONE, extendMs, due, null))
                         .onFailure(refused -> due.forEach(known::retry))
                         .onSuccess(states -> IntStream.range(0, due.size())
                                 .filter(i -> states.get(i) != State.DONE)
@@ -171,7 +173,11 @@ public final class PullSession {
      * @throws Refusal if too many settlements of the tenant are pending, or the format version lacks the action
      */
     public Future<List<State>> settle(
-            SettleReceipts.Action action, ReturnReason reason, long delayMs, List<byte[]> sealed) {
+            SettleReceipts.Action action,
+            ReturnReason reason,
+            long delayMs,
+            List<byte[]> sealed,
+            @Nullable FailureReason failure) {
         if (action == SettleReceipts.Action.KEEP) {
             scope.require(Features.HOLDS, "SETTLE_RECEIPTS");
         }
@@ -182,7 +188,8 @@ public final class PullSession {
         if (action != SettleReceipts.Action.KEEP && scope.workerLeases != null) {
             sealed.forEach(scope.workerLeases::remove);
         }
-        SettleRequest settling = new SettleRequest(action, reason, delayMs, sealed);
+        SettleRequest settling = new SettleRequest(action, reason, delayMs, sealed, failure);
+        scope.heap.unacked.add(settling.reasonBytes());
         scope.flow.operations.settled(sealed.size());
         // Leases could expire while the tenant is throttled. So the settlements are sent soon, and only the response
         // waits for the rate. They count as pending until then.
@@ -207,12 +214,19 @@ public final class PullSession {
         private final ReturnReason reason;
         private final long delayMs;
         private final List<byte[]> sealed;
+        private final @Nullable FailureReason failure;
         private final State[] states;
         private int pendingCount;
         private boolean failed;
         private boolean throttled;
 
-        SettleRequest(SettleReceipts.Action action, ReturnReason reason, long delayMs, List<byte[]> sealed) {
+        SettleRequest(
+                SettleReceipts.Action action,
+                ReturnReason reason,
+                long delayMs,
+                List<byte[]> sealed,
+                @Nullable FailureReason failure) {
+            this.failure = failure;
             this.action = action;
             this.reason = reason;
             this.delayMs = delayMs;
@@ -220,6 +234,10 @@ public final class PullSession {
             this.states = new State[sealed.size()];
             // The additional count prevents a response before all settlements are sent.
             this.pendingCount = states.length + 1;
+        }
+
+        long reasonBytes() {
+            return failure == null ? 0 : failure.heapBytes();
         }
 
         void send() {
@@ -259,7 +277,7 @@ public final class PullSession {
                     reason,
                     delayMs);
             Runnable traced = scope.trace.settling(delivery.note(), route.group, queue, action);
-            scope.loop.receipts().settle(route, settlement, wasCheckedOut -> {
+            scope.loop.receipts().settle(route, settlement, failure, wasCheckedOut -> {
                 failed |= wasCheckedOut == null;
                 states[i] = wasCheckedOut != null && wasCheckedOut ? State.DONE : State.GONE;
                 if (states[i] == State.DONE) {
@@ -284,6 +302,7 @@ public final class PullSession {
 
         private void respond() {
             scope.loop.receipts().release(scope.principal.tenantId(), states.length);
+            scope.heap.unacked.add(-reasonBytes());
             if (failed) {
                 result.fail(Refusal.of(ErrorCode.UNAVAILABLE, "a shard does not respond; settle again"));
             } else {

@@ -26,6 +26,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.frame.Features;
 import io.sluice.queuegroups.api.RefusalCause;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.TenantView;
@@ -140,6 +141,19 @@ public final class SessionScope {
     /** Returns whether the cluster's format version includes the feature now. */
     public boolean clusterAllows(FormatFeature feature) {
         return feature.isIn(loop.directory().version());
+    }
+
+    /**
+     * Returns the reason that is logged with a nack of this client. Returns null if the text is blank, if not all nodes
+     * support reasons yet, or if the tenant has no heap left for it. The nack itself takes effect in any case.
+     */
+    public @Nullable FailureReason failureReason(String text) {
+        if (text.isEmpty() || !clusterAllows(FormatFeature.FAILURE_REASONS)) {
+            return null;
+        }
+        String name = connection.clientName();
+        FailureReason reason = FailureReason.of(text, name.isBlank() ? principal.label() : name);
+        return reason != null && heap.unacked.hasRoomFor(reason.heapBytes()) ? reason : null;
     }
 
     /**

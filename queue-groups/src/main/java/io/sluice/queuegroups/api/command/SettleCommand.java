@@ -4,6 +4,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Layout 1: {@code u32 epoch, u64 lastFrame, u32 frames, u32 count}, then for each settlement
  * {@code u8 outcome, u64 delayMs, u64 firstTag, u64 lastTag}. In layout 5, with the flag {@link #PART}, a list of
  * {@link ClientTags} follows. The field {@code delayMs} also holds the {@link ReturnReason}. In layout 7, two flags
- * hold the {@link TimeoutState}.
+ * hold the {@link TimeoutState}, and {@link FailureReasons} may follow.
  *
  * @param lastFrame the number of the last frame in this command
  * @param frames the number of frames in this command. With 0, the command only reports its {@code timeoutState},
@@ -32,7 +33,8 @@ public record SettleCommand(
         int frames,
         List<Settlement> settlements,
         @Nullable List<ClientTags> sent,
-        TimeoutState timeoutState)
+        TimeoutState timeoutState,
+        FailureReasons reasons)
         implements Payload {
     public static final int PART = 2;
 
@@ -51,6 +53,16 @@ public record SettleCommand(
     public SettleCommand(
             int epoch, long lastFrame, int frames, List<Settlement> settlements, @Nullable List<ClientTags> sent) {
         this(epoch, lastFrame, frames, settlements, sent, TimeoutState.NONE);
+    }
+
+    public SettleCommand(
+            int epoch,
+            long lastFrame,
+            int frames,
+            List<Settlement> settlements,
+            @Nullable List<ClientTags> sent,
+            TimeoutState timeoutState) {
+        this(epoch, lastFrame, frames, settlements, sent, timeoutState, FailureReasons.NONE);
     }
 
     /**
@@ -129,6 +141,9 @@ public record SettleCommand(
 
     @Override
     public int layout() {
+        if (reasons.count() > 0) {
+            return FormatFeature.FAILURE_REASONS.since();
+        }
         if (timeoutState != TimeoutState.NONE) {
             return FormatFeature.TIMED_OUT_CONSUMERS.since();
         }
@@ -142,7 +157,7 @@ public record SettleCommand(
             case RESPONSIVE -> RESPONSIVE;
             case SILENT -> SILENT;
         };
-        return (sent == null ? 0 : PART) | stateFlag;
+        return (sent == null ? 0 : PART) | stateFlag | reasons.flags();
     }
 
     @Override
@@ -154,6 +169,12 @@ public record SettleCommand(
         if (sent != null) {
             ClientTagLists.write(sent, out);
         }
+        reasons.write(out);
+    }
+
+    @Override
+    public ByteBuffer rest() {
+        return reasons.messages();
     }
 
     public static SettleCommand read(PayloadReader in) {
@@ -169,7 +190,8 @@ public record SettleCommand(
         TimeoutState state = (in.flags() & SILENT) != 0
                 ? TimeoutState.SILENT
                 : (in.flags() & RESPONSIVE) != 0 ? TimeoutState.RESPONSIVE : TimeoutState.NONE;
-        return in.endWith(new SettleCommand(epoch, lastFrame, frames, settlements, sent, state));
+        FailureReasons reasons = FailureReasons.read(in, settlements.size());
+        return new SettleCommand(epoch, lastFrame, frames, settlements, sent, state, reasons);
     }
 
     /**
@@ -178,10 +200,12 @@ public record SettleCommand(
      */
     public static long tagsOf(ShardCommand settle, long max) {
         int first = settle.head().position() + HEAD_BYTES;
-        int end = (settle.flags() & PART) == 0
+        int end = (settle.flags() & (PART | FailureReasons.FLAG)) == 0
                 ? settle.head().limit()
                 : first + SETTLEMENT_BYTES * settle.head().getInt(first - Integer.BYTES);
-        long tags = end < settle.head().limit() ? settle.head().getInt(end) : 0;
+        long tags = (settle.flags() & PART) != 0 && end < settle.head().limit()
+                ? settle.head().getInt(end)
+                : 0;
         for (int at = first; tags < max && at < end; at += SETTLEMENT_BYTES) {
             tags += settle.head().getLong(at + SETTLEMENT_BYTES - 8)
                     - settle.head().getLong(at + SETTLEMENT_BYTES - 16)

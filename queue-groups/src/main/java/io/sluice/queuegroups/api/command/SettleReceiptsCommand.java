@@ -4,6 +4,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,15 @@ import org.jspecify.annotations.Nullable;
  * {@code gone} in the response {@code ReceiptsSettled}.
  *
  * <p>Layout 1: {@code u32 count}, then for each settlement {@code u64 queueId, u64 subscriptionId, u64 tag, u64
- * position, u8 action, u64 delayMs}. The field {@code delayMs} also holds the {@link ReturnReason}.
+ * position, u8 action, u64 delayMs}. The field {@code delayMs} also holds the {@link ReturnReason}. In layout 7,
+ * {@link FailureReasons} may follow.
  */
-public record SettleReceiptsCommand(List<Settlement> settlements) implements Payload {
+public record SettleReceiptsCommand(List<Settlement> settlements, FailureReasons reasons) implements Payload {
     private static final int SETTLEMENT_BYTES = 41;
+
+    public SettleReceiptsCommand(List<Settlement> settlements) {
+        this(settlements, FailureReasons.NONE);
+    }
 
     /**
      * The action for one message.
@@ -100,10 +106,23 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
 
     @Override
     public int layout() {
+        if (reasons.count() > 0) {
+            return FormatFeature.FAILURE_REASONS.since();
+        }
         if (has(Action.RENEW)) {
             return FormatFeature.TIMED_PULLS.since();
         }
         return has(Action.KEEP) ? FormatFeature.KEPT_LEASES.since() : 1;
+    }
+
+    @Override
+    public int flags() {
+        return reasons.flags();
+    }
+
+    @Override
+    public ByteBuffer rest() {
+        return reasons.messages();
     }
 
     private boolean has(Action action) {
@@ -121,6 +140,7 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
                     .u8(s.action().ordinal())
                     .i64(DelayField.encode(s.reason(), s.delayMs()));
         }
+        reasons.write(out);
     }
 
     public static SettleReceiptsCommand read(PayloadReader in) {
@@ -133,12 +153,14 @@ public record SettleReceiptsCommand(List<Settlement> settlements) implements Pay
             }
             settlements.add(s);
         }
-        in.end();
-        return new SettleReceiptsCommand(settlements);
+        return new SettleReceiptsCommand(settlements, FailureReasons.read(in, count));
     }
 
     /** Returns the number of settlements in a SETTLE_RECEIPTS that is not in an entry. */
     public static int countOf(ShardCommand settle) {
-        return settle.head().remaining() / SETTLEMENT_BYTES;
+        ByteBuffer head = settle.head();
+        return (settle.flags() & FailureReasons.FLAG) == 0
+                ? head.remaining() / SETTLEMENT_BYTES
+                : head.getInt(head.position());
     }
 }

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.entry;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.IndexPageCommand;
@@ -11,6 +12,8 @@ import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import java.nio.ByteBuffer;
 
 /**
@@ -26,10 +29,11 @@ import java.nio.ByteBuffer;
 public record MessageArea(int position, int count) {
     static final MessageArea NONE = new MessageArea(0, 0);
 
-    /** Returns whether commands of this type can have messages. */
-    public static boolean canHaveMessages(CommandType type) {
+    /** Returns whether commands of this type can have messages. The reason of a nack counts as a message. */
+    public static boolean canHaveMessages(CommandType type, int flags) {
         return switch (type) {
             case PUBLISH, CLAIM, FORWARD, RELOCATE, INDEX_PAGE, IMPORT_MESSAGES, RESTORE_MESSAGES -> true;
+            case SETTLE, SETTLE_RECEIPTS -> (flags & FailureReasons.FLAG) != 0;
             default -> false;
         };
     }
@@ -38,7 +42,7 @@ public record MessageArea(int position, int count) {
      * Returns the area of the reader's current command. Its count is 0 if the command has no messages or is malformed.
      */
     public static MessageArea of(CommandReader reader) {
-        if (!canHaveMessages(reader.type())) {
+        if (!canHaveMessages(reader.type(), reader.flags())) {
             return NONE;
         }
         try {
@@ -51,6 +55,9 @@ public record MessageArea(int position, int count) {
                 case RELOCATE -> of(reader, RelocateCommand.read(reader.payload()));
                 case IMPORT_MESSAGES -> of(reader, ImportMessagesCommand.read(reader.payload()));
                 case RESTORE_MESSAGES -> of(reader, RestoreMessagesCommand.read(reader.payload()));
+                case SETTLE -> of(reader, SettleCommand.read(reader.payload()).reasons());
+                case SETTLE_RECEIPTS ->
+                    of(reader, SettleReceiptsCommand.read(reader.payload()).reasons());
                 default -> NONE;
             };
         } catch (MalformedCommandException e) {
@@ -80,6 +87,10 @@ public record MessageArea(int position, int count) {
 
     private static MessageArea of(CommandReader reader, ClaimCommand claim) {
         return scan(reader, claim.will(), claim.willCount());
+    }
+
+    private static MessageArea of(CommandReader reader, FailureReasons reasons) {
+        return scan(reader, reasons.messages(), reasons.count());
     }
 
     private static MessageArea scan(CommandReader reader, ByteBuffer messages, long count) {

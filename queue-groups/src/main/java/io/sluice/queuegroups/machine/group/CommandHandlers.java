@@ -70,10 +70,10 @@ final class CommandHandlers {
         switch (command.type()) {
             case PUBLISH -> publisher.publish(command, area, firstOrdinal, acks);
             case SKIP_SEQUENCES -> publisher.skip(command);
-            case SETTLE -> subscribers.settle(command);
+            case SETTLE -> subscribers.settle(command, area, firstOrdinal);
             case ACK_OFFSETS -> subscribers.ackOffsets(command);
             case RECEIVE -> pulls.receive(command);
-            case SETTLE_RECEIPTS -> pulls.settle(command);
+            case SETTLE_RECEIPTS -> pulls.settle(command, area, firstOrdinal);
             case SUBSCRIBE -> subscribers.subscribe(command, this::nextEpoch);
             case UNSUBSCRIBE -> subscribers.unsubscribe(command);
             case TIME_OUT -> subscribers.timeOut(command);

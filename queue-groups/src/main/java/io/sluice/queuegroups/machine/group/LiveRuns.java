@@ -72,6 +72,9 @@ public final class LiveRuns implements QueueSearch<List<LiveRun>>, QueueWalk.Vis
 
     private void collect(GroupMachine group, long queueId, Run run) {
         seenRuns++;
+        if (run.failure() != null) {
+            run.visitFailure(reason -> collect(group, queueId, reason));
+        }
         if (bytesLeft > 0 && run.index() >= firstIndex && run.index() <= lastIndex) {
             found.add(of(group, queueId, run));
             bytesLeft = found.size() < MAX_RUNS ? bytesLeft - run.bytes() : 0;

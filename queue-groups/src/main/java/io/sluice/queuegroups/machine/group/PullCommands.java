@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.group;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
@@ -14,6 +15,7 @@ import io.sluice.queuegroups.api.command.SettleReceiptsCommand.Settlement;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.subscription.PullRequest;
@@ -96,14 +98,15 @@ final class PullCommands {
     /**
      * Applies a SETTLE_RECEIPTS. Each settlement succeeds or fails by itself, and the response lists the stale ones.
      */
-    void settle(CommandReader command) {
-        List<Settlement> settlements =
-                SettleReceiptsCommand.read(command.payload()).settlements();
+    void settle(CommandReader command, MessageArea area, int firstOrdinal) {
+        SettleReceiptsCommand settle = SettleReceiptsCommand.read(command.payload());
+        LoggedReasons reasons = LoggedReasons.of(settle.reasons(), area, firstOrdinal, context);
+        List<Settlement> settlements = settle.settlements();
         BitSet stale = new BitSet();
         int acked = 0;
         for (int i = 0; i < settlements.size(); i++) {
             Settlement settlement = settlements.get(i);
-            boolean applied = settle(settlement);
+            boolean applied = settle(settlement, reasons.of(i));
             stale.set(i, !applied && !repeatsDelete(settlement));
             acked += applied && settlement.action().outcome() == Outcome.ACK ? 1 : 0;
         }
@@ -133,8 +136,10 @@ final class PullCommands {
 
     /** Acks the message, and returns whether that was possible. See {@link #canAck}. */
     boolean ack(Ack ack) {
-        return settle(new Settlement(
-                ack.queueId(), ack.subscriptionId(), ack.tag(), ack.position(), Action.ACK, /* delayMs= */ 0));
+        return settle(
+                new Settlement(
+                        ack.queueId(), ack.subscriptionId(), ack.tag(), ack.position(), Action.ACK, /* delayMs= */ 0),
+                null);
     }
 
     private static @Nullable Pulls pulls(@Nullable Queue queue, long subscriptionId) {
@@ -147,7 +152,7 @@ final class PullCommands {
      * receipt, or could be settled late; see {@link Pulls#settleLate}. {@link Action#KEEP} and {@link Action#RENEW}
      * succeed only while the message is checked out.
      */
-    private boolean settle(Settlement settlement) {
+    private boolean settle(Settlement settlement, @Nullable FailureRef failure) {
         Queue queue = queues.find(settlement.queueId());
         Pulls pulls = pulls(queue, settlement.subscriptionId());
         if (queue == null || pulls == null) {
@@ -163,7 +168,7 @@ final class PullCommands {
         Outcome outcome = settlement.action().outcome();
         boolean applied = outcome == null
                 ? pulls.extend(settlement.tag(), settlement.delayMs())
-                : pulls.settle(settlement.tag(), outcome, settlement.reason(), settlement.delayMs());
+                : pulls.settle(settlement.tag(), outcome, settlement.reason(), settlement.delayMs(), failure);
         applied = applied || pulls.settleLate(settlement.tag(), settlement.position(), outcome, settlement.delayMs());
         queues.scheduler().touch(queue, pulls.subscription());
         return applied;

@@ -25,6 +25,7 @@ import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
@@ -263,8 +264,9 @@ final class SubscriberCommands {
      * Applies a SETTLE. It contains <em>frames</em>, which are the client's ACKs and NACKs, numbered from 1 in each
      * epoch. A command without a new frame settles nothing, and one after a gap is refused.
      */
-    void settle(CommandReader command) {
+    void settle(CommandReader command, MessageArea area, int firstOrdinal) {
         SettleCommand settle = SettleCommand.read(command.payload());
+        LoggedReasons reasons = LoggedReasons.of(settle.reasons(), area, firstOrdinal, context);
         long firstFrame = settle.lastFrame() - settle.frames() + 1;
         Subscriber subscriber = findOrRefuse(command);
         if (subscriber == null) {
@@ -280,7 +282,7 @@ final class SubscriberCommands {
             context.fail(command, ErrorCode.OUT_OF_SEQUENCE, gap);
         } else if (settle.lastFrame() > subscriber.settledFrames()) {
             subscriber.setSettledFrames(settle.lastFrame());
-            acked = apply(subscriber, settle.settlements());
+            acked = apply(subscriber, settle.settlements(), reasons);
             if (settle.sent() != null) {
                 consumers.subscription(subscriber).consumers().recordClientTags(subscriber, settle.sent());
             }
@@ -328,10 +330,11 @@ final class SubscriberCommands {
      * Applies the settlements, and returns the number of acked messages. Where the format version supports it, a
      * timeout concerns only its first tag, and a recall of unsent messages extends to the consumer's last tag.
      */
-    private long apply(Subscriber subscriber, List<Settlement> settlements) {
+    private long apply(Subscriber subscriber, List<Settlement> settlements, LoggedReasons reasons) {
         Subscription subscription = consumers.subscription(subscriber);
         long acked = 0;
-        for (Settlement s : settlements) {
+        for (int i = 0; i < settlements.size(); i++) {
+            Settlement s = settlements.get(i);
             if (s.reason().isTimeout() && context.shard().has(FormatFeature.GATEWAY_ACK_TIMEOUTS)) {
                 boolean again = s.reason() == ReturnReason.TIMED_OUT_AGAIN;
                 subscription.consumers().timedOut().requeueLate(subscriber, s.firstTag(), again);
@@ -340,7 +343,7 @@ final class SubscriberCommands {
             long lastTag = s.reason() == ReturnReason.UNSENT && context.shard().has(FormatFeature.PARTITIONS)
                     ? subscriber.state().lastTag()
                     : s.lastTag();
-            long settled = subscription.settle(subscriber, s.withLastTag(lastTag));
+            long settled = subscription.settle(subscriber, s.withLastTag(lastTag), reasons.of(i));
             acked += s.outcome() == Outcome.ACK ? settled : 0;
         }
         consumers.touch(subscriber);

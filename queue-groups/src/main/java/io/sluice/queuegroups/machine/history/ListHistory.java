@@ -91,11 +91,12 @@ record ListHistory(MessageListId id, Queue queue, Pageable list, ConsolidationRu
         return chunk.endPosition() > fromPosition
                 && chunk.startPosition() < list.stableEnd()
                 && rule.qualifies(chunk, queue.definition().ttl())
-                && (pagesDeadLetters || !chunk.first().isDeadLetter());
+                && mayBePaged(chunk.first());
     }
 
+    /** The reason of a failure has a log location, which a page cannot store. */
     private boolean mayBePaged(Run run) {
-        return pagesDeadLetters || !run.isDeadLetter();
+        return run.failure() == null && (pagesDeadLetters || !run.isDeadLetter());
     }
 
     /**

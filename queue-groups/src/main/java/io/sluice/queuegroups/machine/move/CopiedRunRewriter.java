@@ -33,7 +33,8 @@ final class CopiedRunRewriter implements LocationRewriter {
      */
     @Override
     public void rewrite(Run run, Consumer<Run> replacement) {
-        Run rest = run;
+        Run original = run.withFailureRelocated(this);
+        Run rest = original;
         while (rest != null) {
             Run copy = copies.at(rest.location());
             if (copy == null || copy.position() > rest.location()) {
@@ -49,7 +50,7 @@ final class CopiedRunRewriter implements LocationRewriter {
             replacement.accept(rewritten);
             rest = count < rest.count() ? rest.after(count) : null;
         }
-        ledger.release(run);
+        ledger.release(original);
     }
 
     /** Returns the run at its new location if one run of copies covers all of it; otherwise null. Changes no pins. */

@@ -75,6 +75,7 @@ public record CopyPlan(List<Piece> pieces, long remainingBytes) {
         }
 
         void visit(Run run) {
+            run.visitFailure(this::visit);
             if (run.location() >= untilLocation) {
                 laterBytes += run.bytes();
             } else if (run.location() + run.count() > fromLocation) {

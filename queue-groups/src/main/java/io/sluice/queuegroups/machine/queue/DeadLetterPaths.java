@@ -141,7 +141,8 @@ public final class DeadLetterPaths implements DeadLetters {
     @Override
     public void redrive(long toQueueId, Run run) {
         RedriveDestination to = Objects.requireNonNull(RedriveDestination.of(queues, toQueueId, run));
-        to.target().acceptRedriven(run);
+        run.visitFailure(context.ledger()::release);
+        to.target().acceptRedriven(run.withFailure(null));
         queues.scheduler().touch(to.queue(), to.target().subscription());
     }
 

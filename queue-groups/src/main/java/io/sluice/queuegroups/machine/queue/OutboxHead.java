@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.DeadLetterRoute;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param oldestMs the machine time at which the first message was published, or dead-lettered if there is a route
  * @param route null unless the messages go to an exchange: as dead letters, or because their delay has ended
  * @param origins one for each range if there is a route, else empty
+ * @param failures the reasons of the dead letters that have one, by the number of their range
  * @param refusableCount the number of messages, counted from the start, that a full partition may refuse; their
  *     producer then gets a rejection. The others wait for capacity
  * @param subscription the topic's subscription to which redriven messages return; otherwise empty
@@ -28,14 +31,17 @@ public record OutboxHead(
         long oldestMs,
         @Nullable DeadLetterRoute route,
         List<DeadLetterOrigin> origins,
+        Map<Integer, FailureRef> failures,
         int refusableCount,
         String subscription) {
 
     OutboxHead withSubscription(String name) {
-        return new OutboxHead(id, firstPosition, ranges, waitingCount, oldestMs, route, origins, refusableCount, name);
+        return new OutboxHead(
+                id, firstPosition, ranges, waitingCount, oldestMs, route, origins, failures, refusableCount, name);
     }
 
     public OutboxHead withRefusable(int count) {
-        return new OutboxHead(id, firstPosition, ranges, waitingCount, oldestMs, route, origins, count, subscription);
+        return new OutboxHead(
+                id, firstPosition, ranges, waitingCount, oldestMs, route, origins, failures, count, subscription);
     }
 }

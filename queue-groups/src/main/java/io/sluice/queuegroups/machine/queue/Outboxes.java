@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
@@ -25,7 +26,9 @@ import io.sluice.queuegroups.machine.store.RunDeque;
 import it.unimi.dsi.fastutil.longs.LongSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -429,11 +432,15 @@ public final class Outboxes {
         }
         List<MessageRange> ranges = new ArrayList<>();
         List<DeadLetterOrigin> origins = new ArrayList<>();
+        Map<Integer, FailureRef> failures = new TreeMap<>();
         int[] left = {maxCount};
         outbox.runs.visit(chunk -> true, run -> {
             ranges.add(new MessageRange(run.index(), run.ordinal(), Math.min(left[0], run.count())));
             if (outbox.route != null) {
                 origins.add(Objects.requireNonNull(run.origin()));
+            }
+            if (run.failure() != null) {
+                failures.put(ranges.size() - 1, run.failure());
             }
             left[0] -= run.count();
             return left[0] > 0;
@@ -449,6 +456,7 @@ public final class Outboxes {
                 oldestMs,
                 outbox.route,
                 origins,
+                failures,
                 /* refusableCount= */ 0,
                 "");
     }

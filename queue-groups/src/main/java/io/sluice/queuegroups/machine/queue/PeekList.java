@@ -86,7 +86,8 @@ final class PeekList {
                         /* failures= */ 0,
                         run.publishedMs(),
                         expiryMs,
-                        null));
+                        /* deadLetter= */ null,
+                        /* failure= */ null));
             }
         }
         return found;
@@ -246,7 +247,8 @@ final class PeekList {
                     attempts.failures() + (origin == null ? 0 : origin.failures()),
                     run.publishedMs(),
                     ttl.expiryMs(run) >= Run.NEVER - 1 ? 0 : ttl.expiryMs(run),
-                    deadLetters.describe(run)));
+                    deadLetters.describe(run),
+                    run.failure()));
         }
         return found.size() < max;
     }

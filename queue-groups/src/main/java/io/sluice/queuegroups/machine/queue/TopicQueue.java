@@ -427,14 +427,12 @@ public final class TopicQueue implements Queue {
         if (retainedMessages != null) {
             retainedMessages.table().rewrite(wanted, wantedRun, rewriter);
         }
+        RunDeque.Rewriter shared =
+                context.shard().has(FormatFeature.SHARED_RELOCATION) ? sharedRuns::relocateWhole : sharedRuns::relocate;
         for (TopicSubscription subscription : subscriptions.active()) {
             subscription
                     .subscription()
-                    .relocate(
-                            wantedRun,
-                            context.shard().has(FormatFeature.SHARED_RELOCATION)
-                                    ? sharedRuns::relocateWhole
-                                    : sharedRuns::relocate);
+                    .relocate(wantedRun, (run, out) -> shared.rewrite(run.withFailureRelocated(rewriter), out));
         }
     }
 
@@ -442,6 +440,7 @@ public final class TopicQueue implements Queue {
     public void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor) {
         forEachDeliverable(wanted, visitor);
         lists.forEachAborted(wanted, visitor);
+        subscriptions.active().forEach(each -> each.subscription().forEachRun(run -> run.visitFailure(visitor)));
     }
 
     @Override

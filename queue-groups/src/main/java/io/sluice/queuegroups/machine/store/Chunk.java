@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param minExpiryMs the earliest {@link Run#expiryMs} of the runs; {@link Run#NEVER} if none has its own expiry
  * @param minTtlFromMs the earliest {@link Run#ttlFromMs} of the runs
  * @param hasVersion1 whether any run is of format version 1
- * @param minIndex the lowest log index that the chunk refers to, including that of its index page
+ * @param minIndex the lowest log index that the chunk refers to, including those of its index page and of reasons
  * @param maxIndex the highest such index
  * @param startPosition the position of the first message; the positions that follow may have gaps
  * @param endPosition the position after the last message
@@ -81,6 +81,10 @@ public record Chunk(
             hasVersion1 |= run.isOfVersion1();
             minIndex = Math.min(minIndex, run.index());
             maxIndex = Math.max(maxIndex, run.index());
+            if (run.failure() != null) {
+                minIndex = Math.min(minIndex, run.failure().index());
+                maxIndex = Math.max(maxIndex, run.failure().index());
+            }
             startPosition = endPosition == 0 ? run.position() : startPosition;
             endPosition = run.endPosition();
         }

@@ -60,9 +60,14 @@ public final class Relocation implements LocationRewriter {
 
     /** Returns whether the run may refer to a relocated message. */
     public boolean mayAffect(Run run) {
+        return mayAffect(run.index())
+                || (run.failure() != null && mayAffect(run.failure().index()));
+    }
+
+    private boolean mayAffect(long index) {
         return !ranges.isEmpty()
-                && run.index() >= ranges.get(0).index()
-                && run.index() <= ranges.get(ranges.size() - 1).index();
+                && index >= ranges.get(0).index()
+                && index <= ranges.get(ranges.size() - 1).index();
     }
 
     /**
@@ -70,7 +75,7 @@ public final class Relocation implements LocationRewriter {
      */
     @Override
     public void rewrite(Run run, Consumer<Run> replacement) {
-        Run rest = run;
+        Run rest = run.withFailureRelocated(this);
         for (int i = firstRangeAtOrAfter(run.index(), run.ordinal()); i < ranges.size() && rest != null; i++) {
             MessageRange range = ranges.get(i);
             if (range.index() != run.index() || range.firstOrdinal() >= rest.ordinal() + rest.count()) {

@@ -1,8 +1,12 @@
 package io.sluice.queuegroups.machine.store;
 
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.state.DueTimes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *     a dead letter is not dead-lettered again; later versions allow that, and replace the origin
  * @param overheadEach the bytes of each message other than its body, if the queue limits the bytes of bodies; all
  *     messages of the run then have the same size. Otherwise 0
+ * @param failure why the message last failed; null unless a consumer gave a reason. A run that has one is a single
+ *     message. Whoever references the run also references the reason; see {@link #failureExtent}
  */
 public record Run(
         long position,
@@ -50,7 +56,8 @@ public record Run(
         int lane,
         int priorityLane,
         @Nullable DeadLetterOrigin origin,
-        int overheadEach) {
+        int overheadEach,
+        @Nullable FailureRef failure) {
     /** Messages up to this size can share a run however much their sizes differ. */
     public static final int SMALL_BYTES = 1024;
 
@@ -61,6 +68,40 @@ public record Run(
     public static final int UNKNOWN_KEY = Integer.MIN_VALUE;
     /** The value of {@code lane} that marks the copy of a retained message in a topic. Topics have no lanes. */
     public static final int RETAINED_LANE = -1;
+
+    /** Creates a run of messages that have no reason of a failure. */
+    public Run(
+            long position,
+            long index,
+            int ordinal,
+            int count,
+            long bytes,
+            long expiryMs,
+            long publishedMs,
+            long readyMs,
+            int key,
+            int inactiveKey,
+            int lane,
+            int priorityLane,
+            @Nullable DeadLetterOrigin origin,
+            int overheadEach) {
+        this(
+                position,
+                index,
+                ordinal,
+                count,
+                bytes,
+                expiryMs,
+                publishedMs,
+                readyMs,
+                key,
+                inactiveKey,
+                lane,
+                priorityLane,
+                origin,
+                overheadEach,
+                null);
+    }
 
     /** Returns the bytes of the run that are known not to belong to bodies. */
     public long overheadBytes() {
@@ -138,6 +179,51 @@ public record Run(
         return withTimesAndOrigin(publishedMs, readyMs, expiryMs, newOrigin);
     }
 
+    /** Returns the run with another reason, or none. The caller must acquire the new one, and release the old one. */
+    public Run withFailure(@Nullable FailureRef newFailure) {
+        return Objects.equals(newFailure, failure)
+                ? this
+                : new Run(
+                        position,
+                        index,
+                        ordinal,
+                        count,
+                        bytes,
+                        expiryMs,
+                        publishedMs,
+                        readyMs,
+                        key,
+                        inactiveKey,
+                        lane,
+                        priorityLane,
+                        origin,
+                        overheadEach,
+                        newFailure);
+    }
+
+    /** Returns the reason's place in the log, as a run of one message, or null if there is no reason. */
+    public @Nullable Run failureExtent() {
+        return failure == null ? null : Extents.extent(failure.index(), failure.ordinal(), 1, failure.bytes());
+    }
+
+    /** Passes the {@link #failureExtent} to the visitor, if there is one. */
+    public void visitFailure(Consumer<Run> visitor) {
+        Run extent = failureExtent();
+        if (extent != null) {
+            visitor.accept(extent);
+        }
+    }
+
+    /** Returns the run with its reason at the location that the rewriter gives to the {@link #failureExtent}. */
+    public Run withFailureRelocated(RunDeque.Rewriter rewriter) {
+        if (failure == null) {
+            return this;
+        }
+        List<Run> moved = new ArrayList<>(1);
+        visitFailure(extent -> rewriter.rewrite(extent, moved::add));
+        return withFailure(failure.storedAt(moved.getFirst().index, moved.getFirst().ordinal));
+    }
+
     public Run publishedAt(long newPublishedMs) {
         return withTimesAndOrigin(newPublishedMs, readyMs, expiryMs, origin);
     }
@@ -203,6 +289,8 @@ public record Run(
                 && next.publishedMs == publishedMs
                 && next.readyMs == readyMs
                 && Objects.equals(next.origin, origin)
+                && failure == null
+                && next.failure == null
                 && bytes <= (long) SMALL_BYTES * count
                 && next.bytes <= (long) SMALL_BYTES * next.count;
     }
@@ -226,7 +314,8 @@ public record Run(
                 lane,
                 priorityLane,
                 origin,
-                overheadEach);
+                overheadEach,
+                failure);
     }
 
     private Run withKeysAndLanes(int newKey, int newInactiveKey, int newLane, int newPriorityLane) {
@@ -244,7 +333,8 @@ public record Run(
                 newLane,
                 newPriorityLane,
                 origin,
-                overheadEach);
+                overheadEach,
+                failure);
     }
 
     private Run withTimesAndOrigin(
@@ -263,6 +353,7 @@ public record Run(
                 lane,
                 priorityLane,
                 newOrigin,
-                overheadEach);
+                overheadEach,
+                failure);
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.store;
 
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import java.util.Iterator;
@@ -40,6 +41,8 @@ public final class RunCodec {
     private static final int PRIORITY = 4096;
     /** Never set before format version 4. */
     private static final int OVERHEAD = 8192;
+    /** The run has the reason of a failure. Never set before format version 7. */
+    private static final int FAILURE = 16_384;
 
     /** Whether key hashes currently belong to {@link Run#inactiveKey}. */
     private boolean keysInactive;
@@ -76,7 +79,8 @@ public final class RunCodec {
                 | (run.origin() != null && !run.origin().equals(previous.origin()) ? ORIGIN : 0)
                 | (waitMs(run) != waitMs(previous) ? WAIT : 0)
                 | (run.priorityLane() != previous.priorityLane() ? PRIORITY : 0)
-                | (run.overheadEach() != previous.overheadEach() ? OVERHEAD : 0);
+                | (run.overheadEach() != previous.overheadEach() ? OVERHEAD : 0)
+                | (run.failure() != null ? FAILURE : 0);
     }
 
     public void write(Run run, StateWriter out) {
@@ -120,8 +124,22 @@ public final class RunCodec {
         if ((fields & OVERHEAD) != 0) {
             out.varint(run.overheadEach());
         }
+        if (run.failure() != null) {
+            writeFailure(run.failure(), run, out);
+        }
         keysInactive ^= (fields & KEY_MODE) != 0;
         previous = run;
+    }
+
+    private static void writeFailure(FailureRef failure, Run run, StateWriter out) {
+        out.zigzag(failure.index() - run.index());
+        out.varint(failure.ordinal());
+        out.varint(failure.bytes());
+        out.zigzag(failure.atMs() - run.publishedMs());
+    }
+
+    private static FailureRef readFailure(StateReader in, long index, long publishedMs) {
+        return new FailureRef(index + in.zigzag(), (int) in.varint(), (int) in.varint(), publishedMs + in.zigzag());
     }
 
     /**
@@ -165,7 +183,8 @@ public final class RunCodec {
                 lane,
                 priorityLane,
                 (fields & DEAD_LETTER) != 0 ? origin : null,
-                overheadEach);
+                overheadEach,
+                (fields & FAILURE) != 0 ? readFailure(in, index, published) : null);
         return previous;
     }
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * sessions.
  *
  * <p>A <em>share</em> is a run whose messages all have the same number of references. Messages are identified by their
- * positions. The counts are derived from the runs of the subscriptions, so they are not part of a snapshot.
+ * positions. The counts are derived from the runs of the subscriptions, so they are not part of a snapshot. Each
+ * subscription has its own reason for a failure, so no share has one, and reasons go to the underlying storage.
  *
  * <p><em>Invariants:</em> the shares do not overlap, and each has at least one reference.
  */
@@ -115,7 +116,8 @@ public final class SharedRuns implements Storage {
 
     @Override
     public void acquire(Run run) {
-        Run rest = run;
+        run.visitFailure(storage::acquire);
+        Run rest = run.withFailure(null);
         while (rest != null) {
             Share existing = splitToShare(rest);
             Share share = existing == null ? add(rest) : existing;
@@ -126,6 +128,7 @@ public final class SharedRuns implements Storage {
 
     @Override
     public void release(Run run) {
+        run.visitFailure(storage::release);
         Run rest = run;
         while (rest != null) {
             Share share = splitToShare(rest);

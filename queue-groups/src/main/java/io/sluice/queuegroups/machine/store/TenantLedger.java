@@ -97,12 +97,18 @@ public final class TenantLedger implements Storage {
     public void acquire(Run run) {
         pins.pin(run);
         storageBytes += run.bytes();
+        if (run.failure() != null) {
+            run.visitFailure(this::acquire);
+        }
     }
 
     @Override
     public void release(Run run) {
         pins.unpin(run);
         storageBytes -= run.bytes();
+        if (run.failure() != null) {
+            run.visitFailure(this::release);
+        }
     }
 
     /** Does nothing: both queues belong to this tenant, so the messages stay pinned and charged. */

@@ -119,7 +119,8 @@ final class CheckedOutMessages {
                         run.bytes(),
                         deadLetters.describe(run),
                         totals.definition().offsetOf(run),
-                        Math.min(lease.attempts().failures(), lease.attempts().deliveries() - 1)));
+                        Math.min(lease.attempts().failures(), lease.attempts().deliveries() - 1),
+                        run.failure()));
     }
 
     /** Repeats the deliveries of the unacked messages after the tag, under the same tags. */

@@ -44,7 +44,8 @@ public final class DeliveryLocations {
                     run.bytes(),
                     deliver.deadLetter(),
                     queue.offsetOf(run),
-                    deliver.failureCount()));
+                    deliver.failureCount(),
+                    run.failure()));
             previousTag = toTag;
         }
         return parts;

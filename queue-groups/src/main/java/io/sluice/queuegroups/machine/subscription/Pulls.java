@@ -5,6 +5,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Selector;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.ShardEvent.Received;
 import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.ReturnReason;
@@ -223,13 +224,13 @@ public final class Pulls {
      * @param delayMs for a requeue, as in {@link Settlement}
      * @return whether the tag was still checked out
      */
-    public boolean settle(long tag, Outcome outcome, ReturnReason reason, long delayMs) {
+    public boolean settle(long tag, Outcome outcome, ReturnReason reason, long delayMs, @Nullable FailureRef failure) {
         responses.removeContaining(tag);
         Lease lease = outcome == Outcome.REQUEUE ? holder.leaseOf(tag) : null;
         if (lease != null) {
             hideLaterOfKey(lease, tag);
         }
-        return subscription.settle(holder, new Settlement(outcome, reason, delayMs, tag, tag)) > 0;
+        return subscription.settle(holder, new Settlement(outcome, reason, delayMs, tag, tag), failure) > 0;
     }
 
     /**

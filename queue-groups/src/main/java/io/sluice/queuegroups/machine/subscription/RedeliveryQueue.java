@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.subscription;
 
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -72,6 +73,8 @@ public final class RedeliveryQueue {
     private long overheadBytes;
     private long delayedMessages;
     private long exhaustedMessages;
+    /** The waiting and the checked-out messages that have the reason of a failure. */
+    private int withFailureCount;
 
     /** Sorts runs by a machine time, and then by position. */
     private record TimeKey(long atMs, long position) implements Comparable<TimeKey> {
@@ -156,6 +159,7 @@ public final class RedeliveryQueue {
         all.put(waiting.position(), waiting);
         visibility.count(waiting, 1, promotedMs);
         messages += waiting.run().count();
+        countFailure(waiting.run(), 1);
         bytes += waiting.run().bytes();
         overheadBytes += waiting.run().overheadBytes();
         indexExpiry(waiting);
@@ -233,6 +237,7 @@ public final class RedeliveryQueue {
         all.remove(waiting.position());
         visibility.count(waiting, -1, promotedMs);
         messages -= waiting.run().count();
+        countFailure(waiting.run(), -1);
         bytes -= waiting.run().bytes();
         overheadBytes -= waiting.run().overheadBytes();
         if (!expiring.isEmpty()) {
@@ -321,6 +326,7 @@ public final class RedeliveryQueue {
     /** Records a new lease in the indexes that depend on checked-out messages. */
     void checkOut(Lease lease, Subscriber owner) {
         requeued.countCheckedOut(lease.run(), 1);
+        countFailure(lease.run(), 1);
         visibility.count(lease, 1);
         countExhausted(lease.attempts(), lease.run().count());
         keys.checkOut(lease, owner);
@@ -329,9 +335,18 @@ public final class RedeliveryQueue {
     /** Removes an ended lease from those indexes, which may make the next run of its key deliverable. */
     void checkIn(Lease lease) {
         requeued.countCheckedOut(lease.run(), -1);
+        countFailure(lease.run(), -1);
         visibility.count(lease, -1);
         countExhausted(lease.attempts(), -lease.run().count());
         keys.checkIn(lease);
+    }
+
+    long failureHeapBytes() {
+        return (long) FailureRef.HEAP_BYTES * withFailureCount;
+    }
+
+    private void countFailure(Run run, int sign) {
+        withFailureCount += run.failure() == null ? 0 : sign;
     }
 
     /** Schedules the run: puts it into the index that the class comment names for it. */
@@ -491,6 +506,7 @@ public final class RedeliveryQueue {
         Check.same(expected.bytes, bytes, "waiting bytes");
         Check.same(expected.delayedMessages, delayedMessages, "delayed messages");
         Check.same(expected.exhaustedMessages, exhaustedMessages, "exhausted messages");
+        Check.same(expected.withFailureCount, withFailureCount, "messages with the reason of a failure");
         keys.verify(expected.keys);
     }
 }

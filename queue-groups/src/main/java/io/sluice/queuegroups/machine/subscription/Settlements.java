@@ -1,11 +1,15 @@
 package io.sluice.queuegroups.machine.subscription;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.FailureRef;
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.ShardContext;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.Storage;
 import it.unimi.dsi.fastutil.ints.IntLinkedOpenHashSet;
 import it.unimi.dsi.fastutil.ints.IntSet;
 import it.unimi.dsi.fastutil.ints.IntSets;
@@ -61,6 +65,35 @@ final class Settlements {
                     lease -> returned.requeueUnrejected(lease, lease.firstTag() == oldestTag));
         }
         return checkIn(parts, subscriber, settlement, lease -> returned.settle(lease, Outcome.REQUEUE, 0));
+    }
+
+    /**
+     * Like {@link #apply}, for a nack with a reason. Each of its first {@link FailureReasons#MAX_MESSAGES} messages
+     * becomes a run of its own, and gets the reason in place of its earlier one. Only a plain requeue or a discard can
+     * have a reason; any other settlement ignores it.
+     */
+    static long applyWithReason(
+            SubscriptionParts parts, Subscriber subscriber, Settlement settlement, FailureRef failure) {
+        Outcome outcome = settlement.outcome();
+        if (outcome == Outcome.ACK || outcome == Outcome.RELEASE || settlement.reason() != ReturnReason.NONE) {
+            return apply(parts, subscriber, settlement);
+        }
+        Storage ledger = parts.context().ledger();
+        int[] leftCount = {FailureReasons.MAX_MESSAGES};
+        return checkIn(parts, subscriber, settlement, lease -> {
+            int count = Math.min(leftCount[0], lease.run().count());
+            leftCount[0] -= count;
+            parts.context().shard().countTouchedRuns(count);
+            for (int i = 0; i < count; i++) {
+                Run failed = lease.run().part(i, 1).withFailure(failure);
+                failed.visitFailure(ledger::acquire);
+                lease.run().visitFailure(ledger::release);
+                parts.returned().settle(lease.piece(i, failed), outcome, settlement.delayMs());
+            }
+            if (count < lease.run().count()) {
+                parts.returned().settle(lease.after(count), outcome, settlement.delayMs());
+            }
+        });
     }
 
     private static Settlement withoutDelay(Settlement tags, Outcome outcome, ReturnReason reason) {

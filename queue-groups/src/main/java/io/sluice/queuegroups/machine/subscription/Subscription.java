@@ -9,6 +9,7 @@ import io.sluice.protocol.Selector;
 import io.sluice.protocol.SubscriptionMode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.Nack;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -230,13 +231,12 @@ public final class Subscription {
                 + selectorFilter().groupsHeapBytes()
                 + redeliveries.stickyKeys().heapBytes();
         PositionSet positions = totals.trackedPositions();
-        long unsettledBytes = runBytes * unsettledRuns() + (positions == null ? 0 : positions.heapBytes());
-        StateHeap own = new StateHeap(
-                /* queueBytes= */ 0,
-                selectorFilter().listHeapBytes(),
-                /* backlogBytes= */ 0,
-                unsettledBytes,
-                clientBytes);
+        long unsettledBytes = runBytes * unsettledRuns()
+                + redeliveries.failureHeapBytes()
+                + (positions == null ? 0 : positions.heapBytes());
+        long listBytes = selectorFilter().listHeapBytes();
+        StateHeap own =
+                new StateHeap(/* queueBytes= */ 0, listBytes, /* backlogBytes= */ 0, unsettledBytes, clientBytes);
         return pulls == null ? own : own.plus(pulls.heap());
     }
 
@@ -283,7 +283,12 @@ public final class Subscription {
      *     order
      */
     public long settle(Subscriber subscriber, Settlement settlement) {
-        long count = consumers.settle(subscriber, settlement);
+        return settle(subscriber, settlement, null);
+    }
+
+    /** The same for a nack that may have a reason. */
+    public long settle(Subscriber subscriber, Settlement settlement, @Nullable FailureRef failure) {
+        long count = consumers.settle(subscriber, settlement, failure);
         if (settlement.outcome() == Outcome.ACK) {
             context.shard().usage().countAcked(context, totals.definition(), count);
         }

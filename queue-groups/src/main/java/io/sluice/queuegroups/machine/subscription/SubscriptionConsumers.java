@@ -6,6 +6,7 @@ import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -164,7 +165,13 @@ public final class SubscriptionConsumers {
 
     /** Settles as {@link Subscription#settle} does, but records no usage. */
     long settle(Subscriber subscriber, Settlement settlement) {
-        long count = Settlements.apply(parts, subscriber, settlement);
+        return settle(subscriber, settlement, null);
+    }
+
+    long settle(Subscriber subscriber, Settlement settlement, @Nullable FailureRef failure) {
+        long count = failure == null
+                ? Settlements.apply(parts, subscriber, settlement)
+                : Settlements.applyWithReason(parts, subscriber, settlement, failure);
         dispatcher.markReady(subscriber);
         return count;
     }

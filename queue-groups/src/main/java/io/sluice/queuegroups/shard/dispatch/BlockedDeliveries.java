@@ -1,7 +1,11 @@
 package io.sluice.queuegroups.shard.dispatch;
 
+import io.sluice.protocol.LastFailure;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.FailureRef;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.shard.dispatch.Bodies.EntryContent;
+import io.sluice.queuegroups.shard.seal.SealedBodyException;
 import io.vertx.core.AsyncResult;
 import it.unimi.dsi.fastutil.longs.Long2ObjectRBTreeMap;
 import java.io.IOException;
@@ -13,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queues the deliveries of one group that must wait, in order for each consumer. They wait for bodies from disk, or for
- * capacity in their {@link DeliveryWindow}, and reference no bodies meanwhile.
+ * capacity in their {@link DeliveryWindow}, and reference no bodies meanwhile. A message with the reason of a failure
+ * needs two entries: first that of the reason, and then its own.
  *
  * <p><em>Invariants:</em> a consumer is listed here exactly while one of its deliveries waits. <em>Confined to:</em>
  * the group's context.
@@ -68,7 +73,7 @@ final class BlockedDeliveries {
         boolean used = false;
         for (Blocked blocked : new ArrayList<>(byConsumer.values())) {
             Effect.Deliver first = blocked.first();
-            if (first.index() != index) {
+            if (blocked.neededIndex() != index) {
                 continue;
             }
             if (content != null) {
@@ -96,6 +101,10 @@ final class BlockedDeliveries {
         private final Long2ObjectRBTreeMap<Effect.Deliver> deliveries = new Long2ObjectRBTreeMap<>();
 
         private boolean locating;
+        /** The reason that was read last, and its reference. */
+        private @Nullable LastFailure failure;
+
+        private @Nullable FailureRef failureRef;
 
         Blocked(Consumer consumer, DeliveryWindow window) {
             this.consumer = consumer;
@@ -118,13 +127,24 @@ final class BlockedDeliveries {
             return deliveries.get(deliveries.firstLongKey());
         }
 
+        /** Returns the entry that the first delivery needs next. */
+        long neededIndex() {
+            FailureRef unread = unreadFailure();
+            return unread == null ? first().index() : unread.index();
+        }
+
+        private @Nullable FailureRef unreadFailure() {
+            FailureRef ref = first().failure();
+            return ref == null || ref.equals(failureRef) ? null : ref;
+        }
+
         /** Delivers from the entry that arrived for the first delivery, and goes on. */
         void deliverFrom(EntryContent content, boolean beyondWindow) {
-            long index = first().index();
+            long index = neededIndex();
             if (beyondWindow) {
                 deliverFirst(content);
             }
-            while (!deliveries.isEmpty() && first().index() == index && window.maySend()) {
+            while (!deliveries.isEmpty() && neededIndex() == index && window.maySend()) {
                 deliverFirst(content);
             }
             run();
@@ -134,20 +154,21 @@ final class BlockedDeliveries {
         void released(Effect.Deliver stale) {
             if (!locating) {
                 locating = true;
+                long index = neededIndex();
                 bodies.locate(verticle, consumer.origin(), stale)
-                        .onComplete(parts -> verticle.onContext(() -> located(stale, parts), () -> {}));
+                        .onComplete(parts -> verticle.onContext(() -> located(stale, index, parts), () -> {}));
             }
         }
 
-        private void located(Effect.Deliver stale, AsyncResult<List<Effect.Deliver>> parts) {
+        private void located(Effect.Deliver stale, long releasedIndex, AsyncResult<List<Effect.Deliver>> parts) {
             locating = false;
             if (byConsumer.get(consumer) != this) {
                 return;
             }
-            if (parts.failed() || parts.result().stream().anyMatch(part -> part.index() == stale.index())) {
+            if (parts.failed() || parts.result().stream().anyMatch(part -> needs(part, releasedIndex))) {
                 end();
-                IOException failure = new IOException("the log lacks an entry that is in use", parts.cause());
-                verticle.giveUp(consumer.origin(), stale, failure);
+                IOException lost = new IOException("the log lacks an entry that is in use", parts.cause());
+                verticle.giveUp(consumer.origin(), stale, lost);
                 return;
             }
             if (deliveries.remove(stale.firstTag(), stale)) {
@@ -156,11 +177,16 @@ final class BlockedDeliveries {
             run();
         }
 
+        private static boolean needs(Effect.Deliver deliver, long index) {
+            return deliver.index() == index
+                    || (deliver.failure() != null && deliver.failure().index() == index);
+        }
+
         /** Delivers what is in memory, then waits for the disk or the window. */
         @Override
         public void run() {
             while (!deliveries.isEmpty() && window.maySend()) {
-                EntryContent content = bodies.inMemory(first().index());
+                EntryContent content = bodies.inMemory(neededIndex());
                 if (content == null) {
                     break;
                 }
@@ -170,7 +196,7 @@ final class BlockedDeliveries {
                 end();
             } else if (window.mayRead()) {
                 List<Effect.Deliver> following = smallFollowing();
-                bodies.read(first(), following, verticle, window);
+                bodies.read(neededIndex(), first(), following, verticle, window);
                 if (following.isEmpty()) {
                     readAhead();
                 }
@@ -179,8 +205,21 @@ final class BlockedDeliveries {
             }
         }
 
+        /** Uses the entry of {@link #neededIndex}: reads the first delivery's reason, or sends that delivery. */
         private void deliverFirst(EntryContent content) {
-            verticle.deliver(consumer.origin(), deliveries.remove(deliveries.firstLongKey()), content, window);
+            FailureRef unread = unreadFailure();
+            if (unread == null) {
+                Effect.Deliver deliver = deliveries.remove(deliveries.firstLongKey());
+                verticle.deliver(
+                        consumer.origin(), deliver, content, deliver.failure() == null ? null : failure, window);
+                return;
+            }
+            try {
+                failure = FailureReason.read(content.slice(unread.ordinal(), 1), unread.atMs());
+                failureRef = unread;
+            } catch (SealedBodyException e) {
+                verticle.giveUp(consumer.origin(), deliveries.remove(deliveries.firstLongKey()), e);
+            }
         }
 
         /** A replay of small entries would spend its time on passing reads between threads, so one read takes many. */
@@ -214,7 +253,7 @@ final class BlockedDeliveries {
                     index = deliver.index();
                     entriesLeft--;
                     if (bodies.inMemory(index) == null) {
-                        bodies.read(deliver, List.of(), verticle, window);
+                        bodies.read(index, deliver, List.of(), verticle, window);
                     }
                 }
             }

@@ -58,17 +58,17 @@ public final class Bodies {
     }
 
     /**
-     * Reads the delivery's entry from disk, and then calls {@link QueueGroupVerticle#entryArrived}. If the entry is
+     * Reads an entry for a delivery from disk, and then calls {@link QueueGroupVerticle#entryArrived}. If the entry is
      * already being read, the verticle joins that read. The read counts against the window that requested it first.
      *
      * @param following later deliveries, whose entries the same read puts into the cache as far as one slice allows
      */
     void read(
+            long index,
             Effect.Deliver deliver,
             List<Effect.Deliver> following,
             QueueGroupVerticle verticle,
             DeliveryWindow window) {
-        long index = deliver.index();
         List<QueueGroupVerticle> waiters = waiting.get(index);
         if (waiters != null) {
             if (!waiters.contains(verticle)) {

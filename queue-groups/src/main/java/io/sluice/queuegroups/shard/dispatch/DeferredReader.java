@@ -32,7 +32,8 @@ public record DeferredReader(PeekReader peeks) {
                     /* failures= */ 0,
                     /* publishedMs= */ 0,
                     /* expiryMs= */ 0,
-                    null));
+                    /* deadLetter= */ null,
+                    /* failure= */ null));
         }
         int max = query.pageSize();
         Peek peek = new Peek(

@@ -2,6 +2,8 @@ package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.Deferral;
+import io.sluice.protocol.LastFailure;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
@@ -16,7 +18,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +33,15 @@ public final class OutboxReader {
 
     private final StoredMessageReader reader;
     private final int maxBytes;
+    private final BooleanSupplier encrypts;
 
-    /** @param maxBytes of the messages of one command; a larger message travels alone */
-    public OutboxReader(StoredMessageReader reader, int maxBytes) {
+    /**
+     * @param maxBytes of the messages of one command; a larger message travels alone
+     * @param encrypts whether bodies are encrypted at rest. Headers are not, so the copy of a dead letter then does not
+     *     get the reason of its failure
+     */
+    public OutboxReader(StoredMessageReader reader, int maxBytes, BooleanSupplier encrypts) {
+        this.encrypts = encrypts;
         this.reader = reader;
         this.maxBytes = maxBytes;
     }
@@ -49,8 +59,12 @@ public final class OutboxReader {
                 .mapToObj(ranges::get)
                 .map(range -> new Wanted(head.id().tenantId(), range.index(), range.firstOrdinal(), range.count()))
                 .toList();
-        Reading reading = new Reading(head, inLogOrder);
-        return reader.read(wanted, Mode.COUNTED_BY_WORK, reading).map(done -> reading.command());
+        Stream<FailureRef> refs = encrypts.getAsBoolean() ? Stream.empty() : head.failures().values().stream();
+        return FailureHeaders.read(reader, head.id().tenantId(), refs, Mode.COUNTED_BY_WORK)
+                .compose(failures -> {
+                    Reading reading = new Reading(head, inLogOrder, failures);
+                    return reader.read(wanted, Mode.COUNTED_BY_WORK, reading).map(done -> reading.command());
+                });
     }
 
     /**
@@ -60,6 +74,7 @@ public final class OutboxReader {
     private final class Reading implements StoredMessageReader.Receiver {
         private final OutboxHead head;
         private final int[] inLogOrder;
+        private final Map<FailureRef, LastFailure> failures;
         /** The copied messages, by the number of their range in the head. */
         private final TreeMap<Integer, ArrayDeque<byte[]>> copies = new TreeMap<>();
         /** The ranges from this number on are not needed, because an earlier message was given up. */
@@ -68,7 +83,8 @@ public final class OutboxReader {
         private int count;
         private int bytes;
 
-        Reading(OutboxHead head, int[] inLogOrder) {
+        Reading(OutboxHead head, int[] inLogOrder, Map<FailureRef, LastFailure> failures) {
+            this.failures = failures;
             this.head = head;
             this.inLogOrder = inLogOrder;
         }
@@ -113,6 +129,8 @@ public final class OutboxReader {
             if (route != null) {
                 DeadLetterOrigin origin = head.origins().get(range);
                 message = route.copy(message, origin.reason(), origin.atMs());
+                LastFailure failure = failures.get(head.failures().get(range));
+                message = failure == null ? message : FailureHeaders.add(message, failure);
             }
             byte[] copy = new byte[message.remaining()];
             message.get(copy);

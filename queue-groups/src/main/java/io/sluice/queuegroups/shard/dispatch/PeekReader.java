@@ -1,6 +1,10 @@
 package io.sluice.queuegroups.shard.dispatch;
 
+import io.sluice.protocol.LastFailure;
+import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageWriter;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
@@ -11,6 +15,9 @@ import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,28 +42,60 @@ public final class PeekReader {
      * @param stored as the machine found them a moment ago
      */
     public Future<PeekedMessages> read(Peek peek, List<StoredMessage> stored) {
-        Work work = new Work(peek, stored);
         if (!peek.content()) {
+            Work work = new Work(peek, stored, Map.of());
             stored.forEach(message -> work.add(message, NOTHING));
             return Future.succeededFuture(work.page(stored.size()));
         }
         List<Wanted> wanted = stored.stream()
                 .map(message -> new Wanted(peek.tenantId(), message.index(), message.ordinal(), 1))
                 .toList();
-        return reader.read(wanted, Mode.COUNTED, work::take).map(done -> work.page(work.next));
+        return readFailures(peek, stored)
+                .compose(work -> reader.read(wanted, Mode.COUNTED, work::take).map(done -> work.page(work.next)));
+    }
+
+    /**
+     * Like {@link #read}, but reads only the reasons of failures. The content of a message with a reason has only
+     * the headers of that failure, and that of any other message is empty.
+     */
+    public Future<PeekedMessages> readOnlyFailures(Peek peek, List<StoredMessage> stored) {
+        return readFailures(peek, stored).map(work -> {
+            for (StoredMessage message : stored) {
+                LastFailure failure = work.failureOf(message);
+                if (failure != null) {
+                    work.add(message, MessageWriter.toBuffer(Message.of("").withHeaders(failure.headers())));
+                } else if (message.failure() == null) {
+                    work.add(message, NOTHING);
+                }
+            }
+            return work.page(stored.size());
+        });
+    }
+
+    private Future<Work> readFailures(Peek peek, List<StoredMessage> stored) {
+        Stream<FailureRef> refs = stored.stream().map(StoredMessage::failure).filter(Objects::nonNull);
+        return FailureHeaders.read(reader, peek.tenantId(), refs, Mode.COUNTED)
+                .map(failures -> new Work(peek, stored, failures));
     }
 
     /** One request. */
     private static final class Work {
         private final Peek peek;
         private final List<StoredMessage> stored;
+        private final Map<FailureRef, LastFailure> failures;
         private final List<InspectedMessage> found = new ArrayList<>();
         private int next;
         private int bytes;
 
-        Work(Peek peek, List<StoredMessage> stored) {
+        Work(Peek peek, List<StoredMessage> stored, Map<FailureRef, LastFailure> failures) {
+            this.failures = failures;
             this.peek = peek;
             this.stored = stored;
+        }
+
+        @Nullable
+        LastFailure failureOf(StoredMessage message) {
+            return message.failure() == null ? null : failures.get(message.failure());
         }
 
         PeekedMessages page(int end) {
@@ -69,6 +108,8 @@ public final class PeekReader {
             next = at + 1;
             if (message != null) {
                 ByteBuffer content = peek.whole() ? copy(message, message.remaining()) : content(message);
+                LastFailure failure = failureOf(stored.get(at));
+                content = failure == null ? content : FailureHeaders.add(content, failure);
                 bytes += content.remaining();
                 add(stored.get(at), content);
             }

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.dispatch;
 
+import io.sluice.protocol.LastFailure;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.shard.dispatch.Bodies.EntryContent;
@@ -152,8 +153,17 @@ public final class QueueGroupVerticle extends VerticleBase {
         blocked().entryArrived(index, content, failure);
     }
 
-    /** Tells a consumer its messages. */
-    void deliver(long origin, Effect.Deliver deliver, EntryContent content, DeliveryWindow window) {
+    /**
+     * Tells a consumer its messages.
+     *
+     * @param failure what the delivery's {@link Effect.Deliver#failure} refers to
+     */
+    void deliver(
+            long origin,
+            Effect.Deliver deliver,
+            EntryContent content,
+            @Nullable LastFailure failure,
+            DeliveryWindow window) {
         ByteBuffer messages;
         try {
             messages = content.slice(deliver.firstOrdinal(), deliver.count());
@@ -161,6 +171,7 @@ public final class QueueGroupVerticle extends VerticleBase {
             giveUp(origin, deliver, e);
             return;
         }
+        messages = failure == null ? messages : FailureHeaders.add(messages, failure);
         stats.delivered(deliver);
         window.sent(messages.remaining());
         tell(
@@ -210,10 +221,10 @@ public final class QueueGroupVerticle extends VerticleBase {
     private void perform(AddressedEffect addressed, Effect.Deliver deliver) {
         BlockedDeliveries waiting = blocked();
         DeliveryWindow window = dispatcher().window(addressed.origin(), tenantId);
-        if (window.maySend() && !waiting.holds(addressed.origin(), deliver.sender())) {
+        if (deliver.failure() == null && window.maySend() && !waiting.holds(addressed.origin(), deliver.sender())) {
             EntryContent content = dispatcher().bodies().inMemory(deliver.index());
             if (content != null) {
-                deliver(addressed.origin(), deliver, content, window);
+                deliver(addressed.origin(), deliver, content, null, window);
                 return;
             }
         }

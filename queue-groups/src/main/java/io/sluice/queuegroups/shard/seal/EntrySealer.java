@@ -86,7 +86,7 @@ public final class EntrySealer {
 
     /** False if the command must stay out of the entry, since its tenant has no key here, yet or any more. */
     public boolean admits(ShardCommand command) {
-        if (!seals || !MessageArea.canHaveMessages(command.type())) {
+        if (!seals || !MessageArea.canHaveMessages(command.type(), command.flags())) {
             return true;
         }
         if (!entryKeys.containsKey(command.tenantId())) {

@@ -16,6 +16,7 @@ import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.shard.seal.LoggedMessages;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -60,10 +61,11 @@ class OutboxReaderTest {
                 return entry(index);
             }
         };
-        var head = new OutboxHead(new OutboxId(7, 1, 1, 10), 0, RANGES, RANGES.size(), 0, null, List.of(), 0, "");
+        var head = new OutboxHead(
+                new OutboxId(7, 1, 1, 10), 0, RANGES, RANGES.size(), 0, null, List.of(), Map.of(), 0, "");
         try (BodyReaders readers = new BodyReaders(1, heavy)) {
             var reader = new StoredMessageReader(new LoggedMessages(memory, tenantId -> null), readers);
-            return new OutboxReader(reader, maxBytes).read(head).await();
+            return new OutboxReader(reader, maxBytes, () -> false).read(head).await();
         }
     }
 

@@ -168,7 +168,7 @@ class QueueGroupVerticleTest {
         disk.permits.release(10);
         List<Effect> runs = new ArrayList<>();
         for (int tag = 1; tag <= 10; tag++) {
-            runs.add(new Effect.Deliver(5, 1, tag - 1, tag, 1, 1, 31, 0, 1, tag - 1, 0, 10, null, 0, 0));
+            runs.add(new Effect.Deliver(5, 1, tag - 1, tag, 1, 1, 31, 0, 1, tag - 1, 0, 10, null, 0, 0, null));
         }
         post(runs.toArray(Effect[]::new));
 
@@ -418,7 +418,7 @@ class QueueGroupVerticleTest {
     }
 
     private static Effect.Deliver deliver(long sender, long index, long tag) {
-        return new Effect.Deliver(sender, 1, tag - 1, tag, 10, 1, 31, 0, index, 0, 0, 100, null, 0, 0);
+        return new Effect.Deliver(sender, 1, tag - 1, tag, 10, 1, 31, 0, index, 0, 0, 100, null, 0, 0, null);
     }
 
     private List<Long> tags(int count) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.JsonBody;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.queuegroups.api.InspectedMessage;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 
 /**
  * Converts a stored message to the JSON that a peek or search returns. The field names are those of the WebSocket
@@ -53,14 +55,25 @@ final class MessageView {
                 .put("failures", letter.failureCount());
     }
 
-    /** Adds the key, the headers and the body. */
+    /** Adds the key, the headers and the body. The headers of the last failure become a field of their own. */
     static void content(ByteBuffer content, JsonObject json) {
         int flags = MessageFormat.flags(content, 0);
         if ((flags & MessageFormat.HAS_KEY) != 0) {
             json.put("key", MessageFormat.key(content, 0));
         }
+        Map<String, String> all = MessageReader.headers(content, 0);
         JsonObject headers = new JsonObject();
-        MessageReader.headers(content, 0).forEach(headers::put);
+        all.forEach(headers::put);
+        LastFailure failure = LastFailure.of(all);
+        if (failure != null) {
+            failure.headers().keySet().forEach(headers::remove);
+            json.put(
+                    "lastFailure",
+                    new JsonObject()
+                            .put("reason", failure.reason())
+                            .put("time", Views.time(failure.timestampMs()))
+                            .put("consumer", failure.consumer()));
+        }
         json.put("headers", headers);
         byte[] body = new byte[content.limit() - MessageFormat.bodyPosition(content, 0)];
         content.get(MessageFormat.bodyPosition(content, 0), body);

@@ -30,6 +30,7 @@ final class PeekWalk implements PageSource {
     private final DataShards shards;
     private final List<QueuePart> parts;
     private final Peek wanted;
+    private final ShardQuestion<Peek, PeekedMessages> question;
 
     /**
      * A cursor is {@code position * stride + partition}. The stride is not the number of partitions, because that may
@@ -41,10 +42,19 @@ final class PeekWalk implements PageSource {
     private long bytes;
 
     PeekWalk(DataShards shards, List<QueuePart> parts, Peek wanted) {
+        this(shards, parts, wanted, ShardQuestion.PEEK);
+    }
+
+    PeekWalk(DataShards shards, List<QueuePart> parts, Peek wanted, ShardQuestion<Peek, PeekedMessages> question) {
+        this.question = question;
         this.shards = shards;
         this.parts = parts;
         this.wanted = wanted;
-        this.stride = parts.size() == 1 ? 1 : Partitions.MAX_COUNT;
+        this.stride = stride(parts);
+    }
+
+    static int stride(List<QueuePart> parts) {
+        return parts.size() == 1 ? 1 : Partitions.MAX_COUNT;
     }
 
     @Override
@@ -69,7 +79,7 @@ final class PeekWalk implements PageSource {
                 wanted.whole());
         PartitionCalls.attributeFailure(
                         part.group(),
-                        shards.ask(part.group().shard(), ShardQuestion.PEEK, peek)
+                        shards.ask(part.group().shard(), question, peek)
                                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS))
                 .onFailure(page::fail)
                 .onSuccess(read -> {

@@ -25,9 +25,11 @@ import io.sluice.tenantmanager.service.permission.ChangePermissions;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +114,42 @@ public record Redrives(DataShards shards) {
     }
 
     /**
+     * Returns the order that redrives the messages of one group of failures at once. The count in its result is the
+     * number of moved messages, without those whose target is full or gone.
+     *
+     * @param to as in {@link Order}
+     * @param positions the messages of each partition
+     */
+    public ChangeOrder sendGroup(
+            Source from, String groupId, @Nullable String to, Map<QueuePart, List<Long>> positions) {
+        Order order = new Order(to, Long.MAX_VALUE, /* perSecond= */ 0, List.of(), Selector.ALL);
+        List<Map.Entry<QueuePart, List<Long>>> picks = positions.entrySet().stream()
+                .flatMap(all -> all.getValue().stream()
+                        .gather(Gatherers.windowFixed(PickMessagesCommand.MAX))
+                        .map(some -> Map.entry(all.getKey(), some)))
+                .toList();
+        return order(
+                from,
+                from.note("redrive", "group " + groupId + " to " + (to == null ? "where it came from" : to)),
+                key -> ChangePermissions.firstDenial(
+                        Stream.of(denied(key, from, to), deniedReading(key, from, "a redrive by group"))),
+                invalid(from, to),
+                () -> PartitionCalls.each(
+                                picks,
+                                each -> each.getKey().group(),
+                                each -> pick(from, each.getKey(), order, each.getValue()))
+                        .map(counts -> DirectResult.messages(
+                                counts.stream().mapToLong(Long::longValue).sum())));
+    }
+
+    private Future<Long> pick(Source from, QueuePart part, Order order, List<Long> positions) {
+        var pick = new PickMessagesCommand(
+                part.queue().id(), /* discard= */ false, order.targetIn(part.group()), positions);
+        return shards.pick(
+                part.group().shard(), from.tenant().id(), part.group().id(), pick);
+    }
+
+    /**
      * Returns the order that resumes the redrive of a merge; see {@link QueueMerges}. The shards start that redrive by
      * themselves, but stop it if its target, the successor, is deleted.
      */
@@ -149,10 +187,14 @@ public record Redrives(DataShards shards) {
      * of matches reveals the content of messages.
      */
     private static @Nullable String deniedSelector(Principal key, Source from, Selector where) {
+        return where.isAll() ? null : deniedReading(key, from, "a selector");
+    }
+
+    private static @Nullable String deniedReading(Principal key, Source from, String reader) {
         String group = Partitions.home(from.group().name());
-        return where.isAll() || key.permissions().mayConsume(group, from.queue().name())
+        return key.permissions().mayConsume(group, from.queue().name())
                 ? null
-                : "a selector reads messages, so API key '" + key.keyName() + "' needs the permission consume:" + group
+                : reader + " reads messages, so API key '" + key.keyName() + "' needs the permission consume:" + group
                         + "/" + from.queue().name() + " for it";
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue.messages;
 
 import io.sluice.protocol.DeadLetter;
+import io.sluice.queuegroups.api.FailureRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes its size, estimated as the average of its run
  * @param expiryMs when the message expires if no pause applies, or 0 for never
  * @param deadLetter the queue from which it was dead-lettered and why, or null if it is no dead letter
+ * @param failure why it last failed, or null if no consumer gave a reason
  */
 public record StoredMessage(
         long peekIndex,
@@ -23,4 +25,5 @@ public record StoredMessage(
         int failures,
         long publishedMs,
         long expiryMs,
-        @Nullable DeadLetter deadLetter) {}
+        @Nullable DeadLetter deadLetter,
+        @Nullable FailureRef failure) {}
