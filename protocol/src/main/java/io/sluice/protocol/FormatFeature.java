@@ -407,6 +407,8 @@ public enum FormatFeature {
     ACKS_BY_OFFSET(7),
     /** The admin API resets the offsets of a consumer group. RocketMQ's coordinators store lost members. */
     OFFSET_RESETS(7),
+    /** A peek can list a stream's newest messages first. */
+    NEWEST_FIRST(7),
     /** A new tenant records the format version under which it was created. */
     TENANT_FORMATS(7),
     /**
