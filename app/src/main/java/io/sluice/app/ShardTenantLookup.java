@@ -233,6 +233,13 @@ final class ShardTenantLookup implements TenantLookup, UsageListener {
     }
 
     @Override
+    public boolean admitOccurrence(long tenantId, long bytes) {
+        return directory.tenant(tenantId) != null
+                && !(admission.gate(tenantId).checkPublish(1, bytes, 0) instanceof Verdict.Refused)
+                && admission.gate(tenantId).reservePublish(1, bytes) instanceof Verdict.Admitted;
+    }
+
+    @Override
     public boolean isHalfFull(long tenantId) {
         return directory.tenant(tenantId) != null && admission.gate(tenantId).storesHalfItsQuota();
     }

@@ -1,5 +1,6 @@
 package io.sluice.cli;
 
+import io.sluice.cli.queues.SchedulesCommand;
 import io.sluice.cli.access.ContextCommand;
 import io.sluice.cli.ca.CaCommand;
 import io.sluice.cli.cluster.BackupCommand;
@@ -76,6 +77,7 @@ final class SluiceCommand implements Runnable {
             ConsumerGroupCommand.class,
             KafkaTransactionCommand.class,
             ScheduledCommand.class,
+            SchedulesCommand.class,
             PreparedCommand.class,
             LocalQueueCommand.class,
             DeletedCommand.class,

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.frame.SchedulesListed;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
@@ -362,6 +363,7 @@ final class ClientSession {
             case RECEIPTS_SETTLED -> answered(((io.sluice.protocol.frame.ReceiptsSettled) frame).requestId(), frame);
             case DECIDED -> answered(((Decided) frame).requestId(), frame);
             case DEFERRED_LISTED -> answered(((DeferredListed) frame).requestId(), frame);
+            case SCHEDULES_LISTED -> answered(((SchedulesListed) frame).requestId(), frame);
             case REPLIES_OPENED -> answered(((RepliesOpened) frame).requestId(), frame);
             case REPLIED -> replies.replied((Replied) frame);
             case DURABILITY ->

@@ -1,5 +1,9 @@
 package io.sluice.client;
 
+import io.sluice.protocol.frame.ListSchedules;
+import io.sluice.protocol.ScheduleSection;
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.frame.SchedulesListed;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
@@ -43,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class DeferralChannel implements Channel {
-    static final String UNSUPPORTED = ClientSession.unsupported("scheduled and prepared messages");
-
     /** The limit of requests in flight. Further requests wait here, because the server limits them per connection. */
     private static final int MAX_SENT_COUNT = 1_024;
 
@@ -80,6 +82,11 @@ final class DeferralChannel implements Channel {
         this.session = session;
     }
 
+    static String unsupported(long feature) {
+        return ClientSession.unsupported(
+                feature == Features.SCHEDULES ? "replaced and repeating schedules" : "scheduled and prepared messages");
+    }
+
     /** @throws IllegalArgumentException if the text cannot be an id or an owner */
     static void requireName(String what, String text) {
         String problem = Deferral.nameProblem(what, text);
@@ -90,28 +97,51 @@ final class DeferralChannel implements Channel {
 
     /** Cancels, commits or rolls back a message. Any thread. */
     CompletableFuture<DeferralOutcome> decide(String queue, String id, Decision decision) {
+        return decide(queue, id, decision, Function.identity());
+    }
+
+    /** Makes a message due, or pauses or resumes a schedule. Any thread. */
+    CompletableFuture<ScheduleOutcome> change(String queue, String id, Decision decision) {
+        return decide(queue, id, decision, response -> ScheduleOutcome.of(decision, response));
+    }
+
+    private <T> CompletableFuture<T> decide(String queue, String id, Decision decision, Function<DeferralOutcome, T> meaning) {
         String address = QueueAddress.of(queue).toString();
         requireName("id", id);
         long token = ThreadLocalRandom.current().nextLong();
         return track(
                 decisions,
-                ask(number -> new Decide(number, decision, address, id, token), frame -> ((Decided) frame).outcome()));
+                ask(number -> new Decide(number, decision, address, id, token), frame -> meaning.apply(((Decided) frame).outcome())));
     }
 
     /** Requests one page of a queue's scheduled or prepared messages. Any thread. */
     CompletableFuture<DeferredMessage.Page> list(String queue, boolean prepared, String after, int maxCount) {
         QueueAddress address = QueueAddress.of(queue);
-        if (maxCount < 1) {
-            throw new IllegalArgumentException("maxCount: must be at least 1, is " + maxCount);
-        } else if (after.length() > Deferral.MAX_NAME_BYTES) {
-            throw new IllegalArgumentException("after: must be empty, or the value of next in a page");
-        }
+        requirePage(after, maxCount);
         String group = Partitions.home(address.group());
         return ask(number -> new ListDeferred(number, prepared, maxCount, address.toString(), after), frame -> {
             DeferredListed page = (DeferredListed) frame;
             return new DeferredMessage.Page(
                     page.items().stream().map(item -> read(group, item)).toList(), page.next());
         });
+    }
+
+    /** Requests one page of a queue's repeating schedules. Any thread. */
+    CompletableFuture<Schedule.Page> listSchedules(String queue, String after, int maxCount) {
+        String address = QueueAddress.of(queue).toString();
+        requirePage(after, maxCount);
+        return ask(number -> new ListSchedules(number, maxCount, address, after), frame -> {
+            SchedulesListed page = (SchedulesListed) frame;
+            return new Schedule.Page(page.items().stream().map(item -> read(address, item)).toList(), page.next());
+        });
+    }
+
+    private static void requirePage(String after, int maxCount) {
+        if (maxCount < 1) {
+            throw new IllegalArgumentException("maxCount: must be at least 1, is " + maxCount);
+        } else if (after.length() > Deferral.MAX_NAME_BYTES) {
+            throw new IllegalArgumentException("after: must be empty, or the value of next in a page");
+        }
     }
 
     /**
@@ -132,24 +162,38 @@ final class DeferralChannel implements Channel {
         });
     }
 
+    private Schedule read(String address, SchedulesListed.Item item) {
+        ByteBuffer message = item.message();
+        int at = message.position();
+        return new Schedule(
+                address,
+                Objects.requireNonNull(Deferral.of(message, at)).id(),
+                Objects.requireNonNull(Objects.requireNonNull(ScheduleSection.of(message, at)).repetition()),
+                item.status(),
+                body(message),
+                MessageFormat.key(message, at),
+                MessageReader.headers(message, at),
+                item.storedMs());
+    }
+
+    private byte[] body(ByteBuffer message) {
+        int at = message.position();
+        byte[] body = MessageReader.body(message, at);
+        return (MessageFormat.flags(message, at) & MessageFormat.COMPRESSED_LZ4) == 0
+                ? body
+                : BodyCodec.decompress(body, MessageFormat.uncompressedBytes(message, at), session.options().maxBodyBytes());
+    }
+
     private DeferredMessage read(String group, DeferredListed.Item item) {
         ByteBuffer message = item.message();
         int at = message.position();
-        int flags = MessageFormat.flags(message, at);
         Deferral deferral = Objects.requireNonNull(Deferral.of(message, at));
-        byte[] body = MessageReader.body(message, at);
-        if ((flags & MessageFormat.COMPRESSED_LZ4) != 0) {
-            body = BodyCodec.decompress(
-                    body,
-                    MessageFormat.uncompressedBytes(message, at),
-                    session.options().maxBodyBytes());
-        }
         return new DeferredMessage(
                 group + "/" + item.queue(),
                 deferral.id(),
                 deferral.owner(),
-                body,
-                (flags & MessageFormat.HAS_KEY) == 0 ? "" : MessageFormat.key(message, at),
+                body(message),
+                MessageFormat.key(message, at),
                 MessageReader.headers(message, at),
                 item.storedMs(),
                 item.dueMs(),
@@ -196,8 +240,9 @@ final class DeferralChannel implements Channel {
     private void send() {
         while (link != null && sent.size() < MAX_SENT_COUNT && !waiting.isEmpty()) {
             Request<?> request = waiting.remove();
-            if (!session.has(Features.DEFERRED_MESSAGES)) {
-                request.outcome.completeExceptionally(new SluiceException(ErrorCode.UNAVAILABLE, UNSUPPORTED));
+            long feature = request.frame.apply(0).neededFeatures();
+            if (!session.has(feature)) {
+                request.outcome.completeExceptionally(new SluiceException(ErrorCode.UNAVAILABLE, unsupported(feature)));
             } else if (!request.outcome.isDone()) {
                 sent.add(request);
                 session.request(
@@ -258,7 +303,7 @@ final class DeferralChannel implements Channel {
      */
     private void failIfPaged(Request<?> request) {
         Frame frame = request.frame.apply(0);
-        if (frame instanceof ListDeferred || frame instanceof CheckPrepared) {
+        if (!(frame instanceof Decide)) {
             request.outcome.completeExceptionally(new SluiceException(
                     ErrorCode.TOO_LARGE,
                     "a response exceeded this client's option maxFrameBytes, which is "

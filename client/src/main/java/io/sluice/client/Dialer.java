@@ -45,6 +45,7 @@ final class Dialer {
             | Features.HOLDS
             | Features.DELAYED_ACKS
             | Features.DEFERRED_MESSAGES
+            | Features.SCHEDULES
             | Features.ACTIVE_CONSUMER
             | Features.CONSUMER_PRIORITIES
             | Features.SUBSCRIPTION_OPTIONS

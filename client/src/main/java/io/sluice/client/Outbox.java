@@ -255,6 +255,13 @@ final class Outbox {
         retire();
     }
 
+    /** Tells a message that awaits its confirm whether it has replaced a scheduled one. */
+    void scheduled(long sequence, boolean replaced) {
+        if (sequence >= lowest && sequence <= sentThrough && ring[index(sequence)] instanceof Deferring.Callback it) {
+            it.scheduled(replaced);
+        }
+    }
+
     /**
      * Sets throttled messages aside, until {@link #readmit} publishes them again.
      *

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.frame.Scheduled;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.CloseProducer;
@@ -303,6 +304,10 @@ final class ProducerChannel implements Channel {
     }
 
     // Outcomes
+
+    void scheduled(Scheduled frame) {
+        buffer.change(outbox -> outbox.scheduled(frame.sequence(), frame.replaced()));
+    }
 
     void confirmed(Confirm frame) {
         DueCallbacks outcomes = new DueCallbacks(null);

@@ -1,5 +1,8 @@
 package io.sluice.client;
 
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.Deferral;
@@ -112,8 +115,34 @@ public final class Publisher implements AutoCloseable {
      */
     public CompletableFuture<String> defer(String queue, Message message, Deferral deferral) {
         Pending pending = new Pending();
-        defer(queue, message, deferral, pending);
+        defer(queue, message, new Deferring(deferral, null), pending);
         return pending.thenApply(confirmed -> deferral.id());
+    }
+
+    /**
+     * Schedules a message in place of the one that waits under the deferral's id, if there is one, in one step.
+     *
+     * @return {@code REPLACED}, {@code SCHEDULED} if none waited, or rarely {@code STORED}
+     */
+    public CompletableFuture<ScheduleOutcome> replace(String queue, Message message, Deferral deferral) {
+        return put(queue, message, new Deferring(deferral, ScheduleSection.ONCE));
+    }
+
+    /**
+     * Stores a schedule that sends a copy of the message to the queue at each due time, until it is
+     * {@linkplain SluiceClient#cancel cancelled}. A schedule with that id is replaced. It keeps its next due time if
+     * the repetition is the same, so each instance of an application can call this at its start.
+     *
+     * @return as {@link #replace}
+     */
+    public CompletableFuture<ScheduleOutcome> repeat(String queue, Message message, String id, Repetition repetition) {
+        return put(queue, message, Deferring.repeating(id, repetition));
+    }
+
+    private CompletableFuture<ScheduleOutcome> put(String queue, Message message, Deferring deferring) {
+        Pending pending = new Pending();
+        defer(queue, message, deferring, pending);
+        return pending.thenApply(confirmed -> deferring.outcome());
     }
 
     static String newId() {
@@ -124,18 +153,15 @@ public final class Publisher implements AutoCloseable {
      * Publishes a scheduled or prepared message. The server keeps such messages with partition 0 until they are due, so
      * this never sends one directly to its partition.
      */
-    void defer(String queue, Message message, Deferral deferral, PublishCallback callback) {
+    void defer(String queue, Message message, Deferring deferring, PublishCallback callback) {
         Message toSend = compressed(message);
-        String problem = deferral.problem();
-        PublishRejectedException refusal = problem == null
-                ? check(queue, toSend, MessageWriter.sizeBytes(toSend) + deferral.sizeBytes())
-                : new PublishRejectedException(ErrorCode.BAD_FRAME, problem, 0);
-        if (refusal == null && !session.has(Features.DEFERRED_MESSAGES)) {
-            refusal = new PublishRejectedException(ErrorCode.UNAVAILABLE, DeferralChannel.UNSUPPORTED, 0);
+        PublishRejectedException refusal = deferring.refusal(session);
+        if (refusal == null) {
+            refusal = check(queue, toSend, MessageWriter.sizeBytes(toSend) + deferring.sizeBytes());
         }
         if (refusal == null) {
-            ByteBuf encoded = Unpooled.wrappedBuffer(deferral.attachTo(MessageWriter.toBuffer(toSend)));
-            refusal = channel.buffer().appendEncoded(queue, encoded, callback);
+            ByteBuf encoded = Unpooled.wrappedBuffer(deferring.attachTo(MessageWriter.toBuffer(toSend)));
+            refusal = channel.buffer().appendEncoded(queue, encoded, new Deferring.Callback(deferring, callback));
         }
         if (refusal != null) {
             callback.onOutcome(0, refusal);

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.frame.Scheduled;
 import io.sluice.protocol.frame.AckOverdue;
 import io.sluice.protocol.frame.ActiveChanged;
 import io.sluice.protocol.frame.Confirm;
@@ -49,6 +50,7 @@ final class Router {
         switch (frame.type()) {
             case CONFIRM -> with(producers.get(((Confirm) frame).handle()), p -> p.confirmed((Confirm) frame));
             case REJECT -> with(producers.get(((Reject) frame).handle()), p -> p.rejected((Reject) frame));
+            case SCHEDULED -> with(producers.get(((Scheduled) frame).handle()), p -> p.scheduled((Scheduled) frame));
             case PUBLISH_CREDIT ->
                 with(producers.get(((PublishCredit) frame).handle()), p -> p.credited((PublishCredit) frame));
             case PRODUCER_CLOSED ->

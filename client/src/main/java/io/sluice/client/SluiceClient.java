@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.Durability;
@@ -265,9 +266,9 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * Cancels a message of {@link Publisher#schedule}. Wait for the message's confirm first. The client retries the
-     * request after lost connections and elections. Dependent stages run on the client's event loop, and must not
-     * block.
+     * Cancels a message of {@link Publisher#schedule}, or a schedule of {@link Publisher#repeat}. Wait for its confirm
+     * first. The client retries the request after lost connections and elections. Dependent stages run on the client's
+     * event loop, and must not block.
      *
      * @param queue {@code group/queue}
      * @return {@code CANCELLED}, {@code TOO_LATE}, or {@code UNKNOWN} if the server has no record of the message. Fails
@@ -275,6 +276,31 @@ public final class SluiceClient implements AutoCloseable {
      */
     public CompletableFuture<DeferralOutcome> cancel(String queue, String id) {
         return deferrals.decide(queue, id, Decision.CANCEL);
+    }
+
+    /**
+     * Lets a scheduled message enter its queue now, or a repeating schedule send one more occurrence. Retries and
+     * threads are as for {@link #cancel}.
+     *
+     * @return {@code MADE_DUE}, {@code TOO_LATE}, {@code CANCELLED} or {@code UNKNOWN}
+     */
+    public CompletableFuture<ScheduleOutcome> makeDue(String queue, String id) {
+        return deferrals.change(queue, id, Decision.MAKE_DUE);
+    }
+
+    /** Stops the occurrences of a repeating schedule. The outcome is {@code PAUSED} or {@code UNKNOWN}. */
+    public CompletableFuture<ScheduleOutcome> pauseSchedule(String queue, String id) {
+        return deferrals.change(queue, id, Decision.PAUSE);
+    }
+
+    /** Continues a schedule with its next due time from now on. The outcome is {@code RESUMED} or {@code UNKNOWN}. */
+    public CompletableFuture<ScheduleOutcome> resumeSchedule(String queue, String id) {
+        return deferrals.change(queue, id, Decision.RESUME);
+    }
+
+    /** As {@link #listScheduled}, for the repeating schedules, oldest first. */
+    public CompletableFuture<Schedule.Page> listSchedules(String queue, String after, int maxCount) {
+        return deferrals.listSchedules(queue, after, maxCount);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
@@ -171,6 +172,26 @@ public final class VertxClient {
     /** As {@link SluiceClient#cancel}. */
     public Future<DeferralOutcome> cancel(String queue, String id) {
         return CallerContext.of(vertx).call(() -> client.cancel(queue, id));
+    }
+
+    /** As {@link SluiceClient#makeDue}. */
+    public Future<ScheduleOutcome> makeDue(String queue, String id) {
+        return CallerContext.of(vertx).call(() -> client.makeDue(queue, id));
+    }
+
+    /** As {@link SluiceClient#pauseSchedule}. */
+    public Future<ScheduleOutcome> pauseSchedule(String queue, String id) {
+        return CallerContext.of(vertx).call(() -> client.pauseSchedule(queue, id));
+    }
+
+    /** As {@link SluiceClient#resumeSchedule}. */
+    public Future<ScheduleOutcome> resumeSchedule(String queue, String id) {
+        return CallerContext.of(vertx).call(() -> client.resumeSchedule(queue, id));
+    }
+
+    /** As {@link SluiceClient#listSchedules}. */
+    public Future<Schedule.Page> listSchedules(String queue, String after, int maxCount) {
+        return CallerContext.of(vertx).call(() -> client.listSchedules(queue, after, maxCount));
     }
 
     /** As {@link SluiceClient#commit}. */

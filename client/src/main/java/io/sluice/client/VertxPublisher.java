@@ -1,5 +1,8 @@
 package io.sluice.client;
 
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
@@ -91,14 +94,28 @@ public final class VertxPublisher<T> implements WriteStream<T> {
 
     /** As {@link Publisher#defer(String, Message, Deferral)}. */
     public Future<String> defer(Message message, Deferral deferral) {
-        return confirmed(() -> message, deferral).map(deferral.id());
+        return confirmed(() -> message, new Deferring(deferral, null)).map(deferral.id());
+    }
+
+    /** As {@link Publisher#replace}. */
+    public Future<ScheduleOutcome> replace(Message message, Deferral deferral) {
+        return put(message, new Deferring(deferral, ScheduleSection.ONCE));
+    }
+
+    /** As {@link Publisher#repeat}. */
+    public Future<ScheduleOutcome> repeat(Message message, String id, Repetition repetition) {
+        return put(message, Deferring.repeating(id, repetition));
+    }
+
+    private Future<ScheduleOutcome> put(Message message, Deferring deferring) {
+        return confirmed(() -> message, deferring).map(confirmed -> deferring.outcome());
     }
 
     private Future<Confirmation> confirmed(Supplier<Message> message) {
         return confirmed(message, null);
     }
 
-    private Future<Confirmation> confirmed(Supplier<Message> message, @Nullable Deferral deferral) {
+    private Future<Confirmation> confirmed(Supplier<Message> message, @Nullable Deferring deferral) {
         CompletableFuture<Confirmation> outcome = new CompletableFuture<>();
         // Create the future before the write is queued, so that futures complete in the order of the outcomes.
         Future<Confirmation> future = CallerContext.of(vertx).call(() -> outcome);

@@ -49,7 +49,7 @@ final class WriteQueue {
     private final class Write implements PublishCallback {
         final PublishCallback outcome;
         final int sizeBytes;
-        final @Nullable Deferral deferral;
+        final @Nullable Deferring deferral;
         /** The message, or null once the publisher has accepted it. */
         @Nullable
         Message message;
@@ -57,7 +57,7 @@ final class WriteQueue {
         boolean offering;
         boolean windowFull;
 
-        Write(Message message, @Nullable Deferral deferral, PublishCallback outcome) {
+        Write(Message message, @Nullable Deferring deferral, PublishCallback outcome) {
             this.deferral = deferral;
             this.message = message;
             this.outcome = outcome;
@@ -147,7 +147,7 @@ final class WriteQueue {
      *
      * @param outcome is called once, under this queue's lock, and must not block
      */
-    synchronized void add(Message message, @Nullable Deferral deferral, PublishCallback outcome) {
+    synchronized void add(Message message, @Nullable Deferring deferral, PublishCallback outcome) {
         if (closed) {
             outcome.onOutcome(0, closedAlready());
         } else {
@@ -155,7 +155,7 @@ final class WriteQueue {
         }
     }
 
-    private void take(Message message, @Nullable Deferral deferral, PublishCallback outcome) {
+    private void take(Message message, @Nullable Deferring deferral, PublishCallback outcome) {
         Write write = new Write(message, deferral, outcome);
         count++;
         bytes += write.sizeBytes;

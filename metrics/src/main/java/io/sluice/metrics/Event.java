@@ -63,6 +63,8 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         RETENTION_HELD,
         /** Streams removed acked messages early, since their tenant nears its storage quota; counts the messages. */
         ACKED_EVICTED,
+        /** Repeating schedules of a queue have skipped due times; counts those. */
+        OCCURRENCES_SKIPPED,
         /** The background work of a queue waits for heap; counts the checks that found it so. */
         WORK_PAUSED,
         /** A client has sent a setting that has no effect; occurs once for each setting. */

@@ -32,7 +32,7 @@ public record Deferral(Kind kind, String id, long timeMs, String owner, int part
     public static final int MAX_CHECKS = 15;
 
     /** 1 January 2001 in milliseconds. A smaller due time is a mistake of units, and would be due at once. */
-    private static final long EARLIEST_TIME = 978_307_200_000L;
+    static final long EARLIEST_TIME = 978_307_200_000L;
 
     /** The length field, the kind, the partition and the time. */
     private static final int ID_AT = 15;
@@ -131,19 +131,22 @@ public record Deferral(Kind kind, String id, long timeMs, String owner, int part
         return withHead(copy, MessageFormat.flags(message, start) | MessageFormat.HAS_DEFERRAL);
     }
 
-    /** Returns a copy of the validated message at the buffer's position, which has a deferral, without it. */
+    /**
+     * Returns a copy of the validated message at the buffer's position, which has a deferral, without that and without
+     * a {@link ScheduleSection}.
+     */
     public static ByteBuffer removeFrom(ByteBuffer message) {
         int start = message.position();
         int end = start + MessageFormat.sizeBytes(message, start);
         int section = MessageFormat.deferralPosition(message, start);
-        int rest = section + Integer.BYTES + message.getInt(section);
+        int rest = MessageFormat.bodyPosition(message, start);
         ByteBuffer copy = ByteBuffer.allocate(section - start + end - rest)
                 .put(message.slice(start, section - start))
                 .put(message.slice(rest, end - rest));
-        return withHead(copy, MessageFormat.flags(message, start) & ~MessageFormat.HAS_DEFERRAL);
+        return withHead(copy, MessageFormat.flags(message, start) & (MessageFormat.HAS_DEFERRAL - 1));
     }
 
-    private static ByteBuffer withHead(ByteBuffer filled, int flags) {
+    static ByteBuffer withHead(ByteBuffer filled, int flags) {
         return filled.putInt(0, filled.position() - Integer.BYTES)
                 .putShort(Integer.BYTES, (short) flags)
                 .flip();
@@ -192,7 +195,7 @@ public record Deferral(Kind kind, String id, long timeMs, String owner, int part
         }
     }
 
-    private static String name(ByteBuffer buffer, int at) throws CharacterCodingException {
+    static String name(ByteBuffer buffer, int at) throws CharacterCodingException {
         return StandardCharsets.UTF_8
                 .newDecoder()
                 .decode(buffer.slice(at + 1, buffer.get(at) & 0xFF))

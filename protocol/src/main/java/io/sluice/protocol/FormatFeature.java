@@ -409,6 +409,8 @@ public enum FormatFeature {
     OFFSET_RESETS(7),
     /** A peek can list a stream's newest messages first. */
     NEWEST_FIRST(7),
+    /** A scheduled message can be replaced or made due, and a schedule can repeat. */
+    SCHEDULES(7),
     /** A new tenant records the format version under which it was created. */
     TENANT_FORMATS(7),
     /**

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Each flag from {@link #HAS_ORIGIN} on announces a section {@code u32 length, bytes}, so that a reader can skip
  * sections that it does not know. The origin section is {@code u8 protocol, metadata} ({@link OriginSection}). A
- * scheduled or prepared message has a {@link Deferral} as its next section.
+ * scheduled or prepared message has a {@link Deferral} as its next section, which a {@link ScheduleSection} may follow.
  *
  * <p>All methods read by absolute position and never move the buffer. They trust a message that
  * {@link MessageValidator} has passed.
@@ -30,6 +30,7 @@ public final class MessageFormat {
     public static final int COMPRESSED_LZ4 = 32;
     public static final int HAS_ORIGIN = 64;
     public static final int HAS_DEFERRAL = 128;
+    public static final int HAS_SCHEDULE = 256;
 
     /** Bytes before the optional fields: length, flags, checksum. */
     public static final int FIXED_BYTES = 10;
@@ -126,7 +127,7 @@ public final class MessageFormat {
         return buffer.getInt(headers) < Short.BYTES ? 0 : buffer.getChar(headers + Integer.BYTES);
     }
 
-    /** Position of the headers' length field; only where {@link #HAS_HEADERS} is set. */
+    /** Position of the headers' length field, or where it would stand without {@link #HAS_HEADERS}. */
     public static int headersPosition(ByteBuffer buffer, int position) {
         return optional(buffer, position, HAS_HEADERS);
     }
@@ -176,6 +177,11 @@ public final class MessageFormat {
     /** Position of the deferral's length field; only where {@link #HAS_DEFERRAL} is set. */
     static int deferralPosition(ByteBuffer buffer, int position) {
         return optional(buffer, position, HAS_DEFERRAL);
+    }
+
+    /** Position of the schedule section's length field; only where {@link #HAS_SCHEDULE} is set. */
+    static int schedulePosition(ByteBuffer buffer, int position) {
+        return optional(buffer, position, HAS_SCHEDULE);
     }
 
     /** Position of the body's first byte; the body ends where the message ends. */

@@ -104,7 +104,8 @@ public final class MessageValidator {
             return "message of " + (length + 4L) + " bytes, at most " + maxMessageBytes + " are allowed";
         }
         int flags = MessageFormat.flags(buffer, at);
-        int unknown = flags & ~(KNOWN_FLAGS | (deferrable ? MessageFormat.HAS_DEFERRAL : 0));
+        int optional = (flags & MessageFormat.HAS_DEFERRAL) == 0 ? 0 : MessageFormat.HAS_SCHEDULE;
+        int unknown = flags & ~(KNOWN_FLAGS | optional | (deferrable ? MessageFormat.HAS_DEFERRAL : 0));
         if (unknown == MessageFormat.HAS_DEFERRAL) {
             return "a scheduled or prepared message needs a plain publish to a queue, without a transaction or an"
                     + " exchange";
@@ -202,6 +203,18 @@ public final class MessageValidator {
                 return deferral == null ? "the deferral is malformed, or exceeds the message" : deferral.problem();
             }
             body += deferral.sizeBytes();
+            if ((flags & MessageFormat.HAS_SCHEDULE) != 0) {
+                ScheduleSection section = ScheduleSection.read(buffer, body, end);
+                String problem = section == null ? null : section.problem(deferral);
+                if (section == null || problem != null) {
+                    return section == null ? "the schedule section is malformed, or exceeds the message" : problem;
+                }
+                problem = section.repetition() == null ? null : ScheduleSection.headersProblem(buffer, at, deferral.id());
+                if (problem != null) {
+                    return problem;
+                }
+                body += section.sizeBytes();
+            }
         }
         if ((flags & MessageFormat.COMPRESSED_LZ4) != 0) {
             long most = (long) (end - body) * MAX_COMPRESSION_RATIO;

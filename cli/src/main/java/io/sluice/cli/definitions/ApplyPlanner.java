@@ -1,5 +1,6 @@
 package io.sluice.cli.definitions;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -69,6 +70,8 @@ final class ApplyPlanner {
                         : api.all("/v1/tenants", "tenants").findValuesAsText("tenant"));
         files.plans.values().forEach(plan -> at(plan, () -> putPlan(plan)));
         files.tenants.values().forEach(tenant -> at(tenant, () -> putTenant(tenant, existing.remove(tenant.name()))));
+        files.schedules.forEach((name, declared) -> at(
+                Objects.requireNonNull(files.tenants.get(name)), () -> steps.addAll(declared.plan(api, name, prune))));
         if (prune && !confined) {
             existing.forEach(this::deleteTenant);
         }

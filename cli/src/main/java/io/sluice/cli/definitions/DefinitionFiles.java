@@ -38,6 +38,10 @@ public final class DefinitionFiles {
 
     final Map<String, Document> plans = new TreeMap<>();
     final Map<String, Document> tenants = new TreeMap<>();
+
+    /** By the name of their tenant. */
+    final Map<String, DeclaredSchedules> schedules = new TreeMap<>();
+
     /** The first warnings about values that may not mean what their author intended. */
     final List<String> warnings = new ArrayList<>();
 
@@ -137,6 +141,11 @@ public final class DefinitionFiles {
         ObjectNode body =
                 withoutFigures(new FieldTypes(place, this::warn).typed(node).without(kind));
         new UndeclarableFields(place, node.has("effectiveLimits")).check(body);
+        if (kind.equals("tenant")) {
+            DeclaredSchedules declared = new DeclaredSchedules(body, place);
+            schedules.put(name, declared);
+            totalChars += declared.chars();
+        }
         String json = secrets.resolve(body, place).toString();
         totalChars += json.length();
         if (totalChars > DefinitionPaths.MOST_TOTAL_MB << 20) {

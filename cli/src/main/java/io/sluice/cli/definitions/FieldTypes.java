@@ -23,7 +23,7 @@ final class FieldTypes {
     private static final int MOST_VALUES = 1_000_000;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final Set<String> MAPS_OF_TEXT =
-            Set.of("labels", "subscriptions", "selectors", "modes", "arguments");
+            Set.of("labels", "subscriptions", "selectors", "modes", "arguments", "headers");
     private static final Set<String> TEXTS = Set.of(
             "name",
             "displayName",
@@ -124,7 +124,10 @@ final class FieldTypes {
 
     private JsonNode scalar(Field field, JsonNode value) {
         Object standard = field.owner.equals("queues") ? KeyValues.QUEUE_DEFAULTS.get(field.name) : null;
-        if (MAPS_OF_TEXT.contains(field.owner) || TEXTS.contains(field.name) || standard instanceof String) {
+        if (field.owner.equals(DeclaredSchedules.FIELD)) {
+            boolean isNumber = field.name.endsWith("Ms") || field.name.equals("priority");
+            return isNumber ? number(field, Unit.ofName(field.name), value) : NODES.textNode(value.asText());
+        } else if (MAPS_OF_TEXT.contains(field.owner) || TEXTS.contains(field.name) || standard instanceof String) {
             return NODES.textNode(value.asText());
         } else if (FLAGS.contains(field.name) || standard instanceof Boolean) {
             return Booleans.parse(value.asText())

@@ -98,8 +98,7 @@ final class PublishRun {
             publisher.publish(queue, message, (sequence, rejection) -> answered(number, rejection));
         } else {
             // The client fails the result only with a rejection, and wraps that.
-            var unused = publisher
-                    .defer(queue, message, deferral)
+            var unused = schedule.send(publisher, queue, message, deferral)
                     .whenComplete((id, failure) ->
                             answered(number, failure == null ? null : (PublishRejectedException) failure.getCause()));
         }

@@ -1,5 +1,9 @@
 package io.sluice.cli.messages;
 
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.Message;
+import java.util.concurrent.CompletableFuture;
+import io.sluice.client.Publisher;
 import io.sluice.cli.options.Durations;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.NumberText;
@@ -37,6 +41,11 @@ final class ScheduleOptions {
             description = "the id of a single scheduled message, for `sluice scheduled cancel` (default: generated)")
     private @Nullable String id;
 
+    @Option(names = "--replace", description = "take the place of a message that waits under --id, if there is one")
+    private boolean replace;
+
+    private volatile @Nullable ScheduleOutcome outcome;
+
     /** Written only by the reader of the input. */
     private volatile long firstNumber;
 
@@ -53,6 +62,8 @@ final class ScheduleOptions {
             throw CliException.usage("--schedule-after, --schedule-at: give only one of them");
         } else if (id != null && !isSet()) {
             throw CliException.usage("--id: needs --schedule-after or --schedule-at");
+        } else if (replace && id == null) {
+            throw CliException.usage("--replace: needs --id");
         } else if (id != null && messageCount > 1) {
             throw CliException.usage(oneMessageOnly());
         }
@@ -79,6 +90,13 @@ final class ScheduleOptions {
         lastNumber = number;
         lastTakenMs = System.currentTimeMillis();
         return deferral(idOf(number));
+    }
+
+    /** Schedules a message of {@link #forMessage}. */
+    CompletableFuture<?> send(Publisher publisher, String queue, Message message, Deferral deferral) {
+        return replace
+                ? publisher.replace(queue, message, deferral).thenAccept(result -> outcome = result)
+                : publisher.defer(queue, message, deferral);
     }
 
     private String idOf(long number) {
@@ -117,7 +135,13 @@ final class ScheduleOptions {
     /** Names the ids that were given out. */
     String describeIds() {
         return id != null || firstNumber == lastNumber
-                ? "the id is " + Printer.plain(idOf(firstNumber))
+                ? "the id is " + Printer.plain(idOf(firstNumber)) + describeOutcome()
                 : "the ids are " + idOf(firstNumber) + " to " + idOf(lastNumber);
+    }
+
+    private String describeOutcome() {
+        return outcome == ScheduleOutcome.REPLACED
+                ? ", and it has replaced a waiting message"
+                : outcome == ScheduleOutcome.SCHEDULED ? ", and no message waited under it" : "";
     }
 }

@@ -60,6 +60,10 @@ final class DeferredRequests {
 
     /** The server refuses the request unless the message has the requested outcome. */
     static void decide(AdminOptions admin, List<String> queue, String route, String id, String outcome) {
+        decide(admin, queue, route, "message", id, outcome);
+    }
+
+    static void decide(AdminOptions admin, List<String> queue, String route, String noun, String id, String outcome) {
         TenantItem item = admin.queue(queue);
         JsonNode response;
         try {
@@ -72,6 +76,6 @@ final class DeferredRequests {
                     ? new CliException(e.getMessage() + "; the outcome is unknown, so run the command again")
                     : e;
         }
-        admin.done(response, "message '" + Printer.plain(id) + "' of " + item + " is " + outcome);
+        admin.done(response, noun + " '" + Printer.plain(id) + "' of " + item + " is " + outcome);
     }
 }

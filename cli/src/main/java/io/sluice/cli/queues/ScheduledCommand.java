@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sluice scheduled}. */
-@Command(name = "scheduled", description = "List and cancel the scheduled messages of a queue.")
+@Command(name = "scheduled", description = "List and cancel the scheduled messages of a queue, or make them due.")
 public final class ScheduledCommand extends CommandGroup {
     private static final List<TableColumn> COLUMNS =
             List.of(TableColumn.time("DUE", "due"), TableColumn.time("STORED", "stored"));
@@ -31,5 +31,14 @@ public final class ScheduledCommand extends CommandGroup {
                     List<String> queue,
             @Option(names = "--id", required = true, paramLabel = "ID", description = DeferredRequests.ID) String id) {
         DeferredRequests.decide(admin, queue, "/scheduled/cancel", id, "cancelled");
+    }
+
+    @Command(name = "make-due", description = "Let a scheduled message enter its queue now.")
+    void makeDue(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0..1", arity = "1..2", paramLabel = DeferredRequests.QUEUE, hideParamSyntax = true)
+                    List<String> queue,
+            @Option(names = "--id", required = true, paramLabel = "ID", description = DeferredRequests.ID) String id) {
+        DeferredRequests.decide(admin, queue, "/scheduled/make-due", id, "due now");
     }
 }

@@ -1,5 +1,8 @@
 package io.sluice.gateway.binary;
 
+import io.sluice.protocol.frame.SchedulesListed;
+import io.sluice.protocol.frame.Scheduled;
+import io.sluice.protocol.frame.ListSchedules;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientProducer;
@@ -212,6 +215,16 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
                     it.requestId(),
                     ops -> ops.listDeferred(it.queue(), it.prepared(), it.after(), Math.max(1, it.maxMessages())),
                     page -> listed(it.requestId(), page.next().toText(), page.items()));
+        } else if (frame instanceof ListSchedules it) {
+            ask(
+                    it.requestId(),
+                    ops -> ops.listSchedules(it.queue(), it.after(), it.maxMessages()),
+                    page -> new SchedulesListed(
+                            it.requestId(),
+                            page.next().toText(),
+                            page.items().stream()
+                                    .map(each -> new SchedulesListed.Item(each.storedMs(), each.status(), each.content()))
+                                    .toList()));
         } else if (frame instanceof CheckPrepared it) {
             ask(
                     it.requestId(),
@@ -300,6 +313,11 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
         @Override
         public void rejected(long first, long last, Refusal refusal) {
             link.send(new Reject(handle, first, last, refusal.code, refusal.reason, refusal.retryAfterMs));
+        }
+
+        @Override
+        public void scheduled(long sequence, boolean replaced) {
+            link.send(new Scheduled(handle, sequence, replaced));
         }
 
         @Override

@@ -93,9 +93,14 @@ final class BufferedPublisher implements ClientProducer.Listener {
      * A publish without an outcome.
      *
      * @param share its client's share, if it came through a {@link io.sluice.gateway.spi.BatchSender}
+     * @param replaced whether it has replaced a scheduled message, if the shard has said so
      */
     private record Pending(
-            BufferedPublish publish, long sinceNs, @Nullable ClientShare share) {}
+            BufferedPublish publish, long sinceNs, @Nullable ClientShare share, @Nullable Boolean replaced) {
+        Pending(BufferedPublish publish, long sinceNs, @Nullable ClientShare share) {
+            this(publish, sinceNs, share, null);
+        }
+    }
 
     private BufferedPublishers.Callbacks callbacksOf(Pending one) {
         return one.share == null ? responses : one.share;
@@ -376,13 +381,23 @@ final class BufferedPublisher implements ClientProducer.Listener {
         for (int i = 0; i < sequences.count(); i++) {
             for (long sequence = sequences.first(i); sequence <= sequences.last(i); sequence++) {
                 Pending one = unconfirmed.remove(sequence);
-                if (one != null) {
+                if (one != null && one.replaced != null) {
+                    callbacksOf(one).scheduled(one.publish, one.replaced);
+                } else if (one != null) {
                     callbacksOf(one).confirmed(one.publish);
                 }
             }
         }
         pumpLater();
         leaveWhenAnswered();
+    }
+
+    @Override
+    public void scheduled(long sequence, boolean replaced) {
+        Pending one = unconfirmed.get(sequence);
+        if (one != null) {
+            unconfirmed.put(sequence, new Pending(one.publish, one.sinceNs, one.share, replaced));
+        }
     }
 
     @Override

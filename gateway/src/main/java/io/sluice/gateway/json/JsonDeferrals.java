@@ -1,5 +1,10 @@
 package io.sluice.gateway.json;
 
+import io.sluice.queuegroups.api.SchedulePage;
+import io.sluice.queuegroups.api.Recurrence;
+import io.sluice.protocol.Repetition;
+import java.util.stream.Stream;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.Decision;
@@ -17,14 +22,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the ops for scheduled and prepared messages. {@code schedule} and {@code prepare} are separate ops and not
- * fields of {@code publish}, because an older node would ignore such fields and deliver the message at once.
+ * Serves the ops for scheduled and prepared messages, and for repeating schedules. Those that publish are separate ops
+ * and not fields of another, because an older node would ignore such fields and deliver the message at once.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublishes publishes) {
     static final List<String> OPS = List.of(
-            "schedule", "prepare", "cancel", "commit", "rollBack", "listScheduled", "listPrepared", "checkPrepared");
+            "schedule", "prepare", "cancel", "commit", "rollBack", "listScheduled", "listPrepared", "checkPrepared",
+ "replace", "repeat", "makeDue", "pauseSchedule", "resumeSchedule", "listSchedules");
 
     private static final int DEFAULT_LIST_COUNT = 100;
     private static final int DEFAULT_CHECK_COUNT = 10;
@@ -35,8 +41,14 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
     void serve(String op, JsonFields fields) {
         refuseForeignFields(op, fields);
         switch (op) {
-            case "schedule" -> defer(fields, schedule(fields));
-            case "prepare" -> defer(fields, preparation(fields));
+            case "schedule" -> defer(fields, schedule(fields), null);
+            case "prepare" -> defer(fields, preparation(fields), null);
+            case "replace" -> defer(fields, schedule(fields), ScheduleSection.ONCE);
+            case "repeat" -> defer(fields, Deferral.afterDelay(fields.required("messageId"), 0), repetition(fields));
+            case "makeDue" -> decide(fields, Decision.MAKE_DUE);
+            case "pauseSchedule" -> decide(fields, Decision.PAUSE);
+            case "resumeSchedule" -> decide(fields, Decision.RESUME);
+            case "listSchedules" -> listSchedules(fields);
             case "cancel" -> decide(fields, Decision.CANCEL);
             case "commit" -> decide(fields, Decision.COMMIT);
             case "rollBack" -> decide(fields, Decision.ROLL_BACK);
@@ -73,10 +85,26 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
                 fields.number("checkAfterMs", Deferral.DEFAULT_CHECK_AFTER_MS, 0, MessageValidator.MAX_DURATION_MS));
     }
 
-    private void defer(JsonFields fields, Deferral deferral) {
+    private static ScheduleSection repetition(JsonFields fields) {
+        String cron = fields.string("cron", "");
+        if (fields.has("everyMs") == !cron.isEmpty()) {
+            fields.fail("give either everyMs (an interval) or cron (an expression such as 30 9 * * MON-FRI)");
+        }
+        Repetition repetition = new Repetition(
+                fields.number("everyMs", 0, 0, Long.MAX_VALUE),
+                cron,
+                fields.string("zone", cron.isEmpty() ? "" : "UTC"),
+                fields.number("startMs", 0, 0, Long.MAX_VALUE));
+        fields.check(Recurrence.problem(repetition));
+        return new ScheduleSection(repetition);
+    }
+
+    private void defer(JsonFields fields, Deferral deferral, @Nullable ScheduleSection section) {
         int partition = (int) fields.number("partition", Partitioner.ANY, 0, Partitions.MAX_COUNT - 1);
         fields.check(deferral.problem());
-        publishes.publish(fields, JsonRequests.message(fields), deferral.inPartition(partition));
+        Deferral placed = deferral.inPartition(partition);
+        publishes.publish(
+                fields, JsonRequests.message(fields), bytes -> section == null ? placed.attachTo(bytes) : section.attachTo(bytes, placed));
     }
 
     private void decide(JsonFields fields, Decision decision) {
@@ -88,10 +116,44 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
             client.answer(
                     id,
                     connection.ask(session -> session.decide(queue, messageId, decision, token)),
-                    outcome -> JsonFrames.op("decided", id)
-                            .put(
-                                    "outcome",
-                                    outcome.name().toLowerCase(Locale.ROOT).replace('_', '-')));
+                    outcome -> JsonFrames.op("decided", id).put("outcome", decision.wordFor(outcome)));
+        }
+    }
+
+    private void listSchedules(JsonFields fields) {
+        Object id = fields.id();
+        String queue = JsonRequests.queue(fields);
+        String after = fields.string("after", "");
+        int maxMessages = (int) fields.number("maxMessages", DEFAULT_LIST_COUNT, 1, DeferredPage.MAX_COUNT);
+        if (fields.problem() == null) {
+            connection
+                    .ask(session -> session.listSchedules(queue, after, maxMessages))
+                    .onComplete(
+                            page -> respond(id, page.items().stream().map(item -> toJson(queue, item)), page.next()),
+                            cause -> client.refused(id, (Refusal) cause));
+        }
+    }
+
+    private static JsonObject toJson(String queue, SchedulePage.Item item) {
+        Repetition repetition = item.repetition();
+        JsonObject json = JsonObject.of("queue", queue, "messageId", item.deferral().id(), "storedMs", item.storedMs())
+                .put("paused", item.paused())
+                .put("occurrenceCount", item.occurrenceCount())
+                .put("skippedCount", item.skippedCount());
+        if (repetition.isCron()) {
+            json.put("cron", repetition.cron()).put("zone", repetition.zone());
+        }
+        putUnlessZero(json, "everyMs", repetition.everyMs());
+        putUnlessZero(json, "startMs", repetition.startMs());
+        putUnlessZero(json, "dueMs", item.dueMs());
+        putUnlessZero(json, "lastDueMs", item.lastDueMs());
+        JsonFrames.message(item.content(), 0, json);
+        return json;
+    }
+
+    private static void putUnlessZero(JsonObject json, String field, long value) {
+        if (value != 0) {
+            json.put(field, value);
         }
     }
 
@@ -123,13 +185,14 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
 
     private void respond(@Nullable Object id, String group, Future<DeferredPage> outcome) {
         outcome.onComplete(
-                page -> {
-                    JsonArray messages = new JsonArray();
-                    page.items().forEach(item -> messages.add(toJson(group, item)));
-                    JsonObject json = JsonFrames.op("deferredListed", id).put("messages", messages);
-                    client.answer(json.put("next", page.next().toText()), !messages.isEmpty());
-                },
+                page -> respond(id, page.items().stream().map(item -> toJson(group, item)), page.next()),
                 cause -> client.refused(id, (Refusal) cause));
+    }
+
+    private void respond(@Nullable Object id, Stream<JsonObject> items, DeferredPage.Cursor next) {
+        JsonArray messages = new JsonArray(items.toList());
+        JsonObject json = JsonFrames.op("deferredListed", id).put("messages", messages);
+        client.answer(json.put("next", next.toText()), !messages.isEmpty());
     }
 
     private static JsonObject toJson(String group, DeferredPage.Item item) {

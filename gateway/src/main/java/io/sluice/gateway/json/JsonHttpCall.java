@@ -265,6 +265,11 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     }
 
     @Override
+    public void scheduled(BufferedPublish publish, boolean replaced) {
+        succeed(JsonObject.of("confirmed", true, "outcome", replaced ? "replaced" : "scheduled"));
+    }
+
+    @Override
     public void rejected(BufferedPublish publish, Refusal refusal) {
         refused(refusal);
     }

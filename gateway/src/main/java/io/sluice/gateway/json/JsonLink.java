@@ -196,6 +196,11 @@ final class JsonLink implements JsonClient {
     }
 
     @Override
+    public void scheduled(BufferedPublish publish, boolean replaced) {
+        write(JsonFrames.op("confirm", publish.id()).put("outcome", replaced ? "replaced" : "scheduled"));
+    }
+
+    @Override
     public void rejected(BufferedPublish publish, Refusal refusal) {
         JsonObject json = JsonFrames.refused("reject", publish.id(), refusal);
         boolean isFinal = refusal.code == ErrorCode.THROTTLED && tenantRejects.getAsBoolean();

@@ -1,5 +1,6 @@
 package io.sluice.gateway.json;
 
+import java.util.function.UnaryOperator;
 import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.BufferedPublishers.ProducerName;
@@ -17,15 +18,16 @@ import org.jspecify.annotations.Nullable;
 /** The ops {@code publish} and {@code transaction}. <em>Confined to:</em> the connection's event loop. */
 record JsonPublishes(BufferedPublishers publishers) {
     void publish(JsonFields fields, Message message) {
-        publish(fields, message, null);
+        publish(fields, message, UnaryOperator.identity());
     }
 
-    void publish(JsonFields fields, Message message, @Nullable Deferral deferral) {
+    /** @param sections adds sections to the message in wire form */
+    void publish(JsonFields fields, Message message, UnaryOperator<ByteBuffer> sections) {
         QueueAddress queue = address(fields);
         fields.check(MessageWriter.problem(message));
         if (fields.problem() == null && queue != null) {
             ByteBuffer bytes = MessageWriter.toBuffer(message);
-            submit(fields, queue.group(), queue.queue(), deferral == null ? bytes : deferral.attachTo(bytes), null);
+            submit(fields, queue.group(), queue.queue(), sections.apply(bytes), null);
         }
     }
 

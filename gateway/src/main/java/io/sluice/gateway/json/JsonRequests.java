@@ -171,6 +171,7 @@ final class JsonRequests implements WireReceiver {
         long features = (resumable ? Features.SETTLED : 0)
                 | Features.REPLIES
                 | Features.DEFERRED_MESSAGES
+                | Features.SCHEDULES
                 | Features.CONSUMER_PRIORITIES
                 | (fields.flag("durability", false) ? Features.DURABILITY : 0)
                 | (fields.flag("partitions", false) ? Features.PARTITIONS : 0)

@@ -41,13 +41,13 @@ final class JsonWarnings {
         return switch (op) {
             case "connect" -> "connected";
             case "openProducer" -> "producerOpened";
-            case "publish", "transaction", "schedule", "prepare" -> "confirm";
+            case "publish", "transaction", "schedule", "prepare", "replace", "repeat" -> "confirm";
             case "subscribe", "resumeConsumer" -> "subscribed";
             case "receive" -> "received";
             case "settleReceipts" -> "receiptsSettled";
             case "openReplies" -> "repliesOpened";
-            case "cancel", "commit", "rollBack" -> "decided";
-            case "listScheduled", "listPrepared", "checkPrepared" -> "deferredListed";
+            case "cancel", "commit", "rollBack", "makeDue", "pauseSchedule", "resumeSchedule" -> "decided";
+            case "listScheduled", "listPrepared", "checkPrepared", "listSchedules" -> "deferredListed";
             default -> null;
         };
     }

@@ -1,5 +1,6 @@
 package io.sluice.gateway.session;
 
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.gateway.flow.BatchCredit;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.read.ReadSession;
@@ -328,6 +329,12 @@ final class Session implements Operations {
         return scope.awaitingTokens.operation(
                 TextHeap.bytes(queue) + TextHeap.bytes(after),
                 () -> deferred().list(queue, prepared, after, maxMessages));
+    }
+
+    @Override
+    public Future<SchedulePage> listSchedules(String queue, String after, int maxMessages) {
+        return scope.awaitingTokens.operation(
+                TextHeap.bytes(queue) + TextHeap.bytes(after), () -> deferred().listSchedules(queue, after, maxMessages));
     }
 
     @Override

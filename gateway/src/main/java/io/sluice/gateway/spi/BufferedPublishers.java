@@ -33,6 +33,11 @@ public interface BufferedPublishers {
     public interface Callbacks {
         void confirmed(BufferedPublish publish);
 
+        /** Confirms a message with a {@code ScheduleSection}, if it is known whether that has replaced another one. */
+        default void scheduled(BufferedPublish publish, boolean replaced) {
+            confirmed(publish);
+        }
+
         void rejected(BufferedPublish publish, Refusal refusal);
 
         /**

@@ -43,6 +43,9 @@ public interface ClientProducer {
         /** Called when mandatory messages of a transaction have reached no queue. The transaction's confirm follows. */
         default void unrouted(long sequence, int firstIndex, int count) {}
 
+        /** Called before the confirm of a message with a {@code ScheduleSection}, if the shard still knows this. */
+        default void scheduled(long sequence, boolean replaced) {}
+
         /** Called when the node has closed the producer. Messages without an outcome may or may not be stored. */
         void closed(Refusal why);
     }

@@ -1,5 +1,6 @@
 package io.sluice.gateway.spi;
 
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
@@ -279,6 +280,9 @@ public interface Operations {
      * @param after the text of the last page's cursor, or empty
      */
     Future<DeferredPage> listDeferred(String queue, boolean prepared, String after, int maxMessages);
+
+    /** As {@link #listDeferred}, for the repeating schedules of a queue. */
+    Future<SchedulePage> listSchedules(String queue, String after, int maxMessages);
 
     /**
      * Returns overdue prepared messages that this client's API key has published in the queue group under this owner.

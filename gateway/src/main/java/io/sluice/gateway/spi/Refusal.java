@@ -98,4 +98,8 @@ public final class Refusal extends RuntimeException {
                 ErrorCode.FORBIDDEN,
                 "not all nodes allow scheduled and prepared messages yet: " + FormatVersion.REMEDY);
     }
+
+    public static Refusal schedulesTooNew() {
+        return of(ErrorCode.FORBIDDEN, "not all nodes can replace or repeat scheduled messages yet: " + FormatVersion.REMEDY);
+    }
 }

@@ -1,5 +1,6 @@
 package io.sluice.protocol.frame;
 
+import io.sluice.protocol.FormatFeature;
 import io.netty.buffer.ByteBuf;
 import io.sluice.protocol.Decision;
 
@@ -22,7 +23,7 @@ public record Decide(int requestId, Decision decision, String queue, String id, 
 
     @Override
     public long neededFeatures() {
-        return Features.DEFERRED_MESSAGES;
+        return decision.feature() == FormatFeature.SCHEDULES ? Features.SCHEDULES : Features.DEFERRED_MESSAGES;
     }
 
     @Override

@@ -53,6 +53,12 @@ public final class Features {
      */
     public static final long DEFERRED_MESSAGES = 1 << 29;
 
+    /**
+     * The server takes messages with a {@link io.sluice.protocol.ScheduleSection}, {@link ListSchedules}, and the
+     * decisions from {@link io.sluice.protocol.Decision#MAKE_DUE} on.
+     */
+    public static final long SCHEDULES = 1 << 23;
+
     /** The server takes the subscription option {@code mode}, and sends {@link ActiveChanged}. */
     public static final long ACTIVE_CONSUMER = 1 << 30;
 
@@ -70,7 +76,7 @@ public final class Features {
         WIDE_MESSAGES | PARTITIONS | LEADER_HINTS,
         0,
         HOLDS | OVERDUE_ACKS | DELAYED_ACKS | DEFERRED_MESSAGES | ACTIVE_CONSUMER,
-        CONSUMER_PRIORITIES | WARNINGS
+        SCHEDULES | CONSUMER_PRIORITIES | WARNINGS
     };
 
     private Features() {}

@@ -36,6 +36,7 @@ public enum CommandType {
     SET_MODE(94, 6),
     SET_FLOORS(109, 7),
     RESET_OFFSETS(118, 7),
+    PUT_SCHEDULE(120, 7),
     /** This and the following types restore data from an archive of tenants. */
     RESTORE_MESSAGES(9, 2),
     RESTORE_PRODUCER(10, 2),
@@ -62,7 +63,7 @@ public enum CommandType {
     CHANGE_ROUTING(60, 3, 4),
     COUNT_READS(63, 4),
     MOVE_LINK_CURSOR(91, 6),
-    DECIDE(92, 6),
+    DECIDE(92, 6, 7),
     CHECK_PREPARED(93, 6),
     TRANSACT(80, 5, 6),
     /** This and the following types are proposed by a shard's leader. */
@@ -83,6 +84,7 @@ public enum CommandType {
     SUSPEND_GROUP(41, 4),
     DROP(47, 4),
     EVICT_ACKED(116, 7),
+    ADVANCE_SCHEDULES(121, 7),
     LIMIT_ABSENT_SESSIONS(99, 7),
     GRANT_UNACKED(71, 5),
     GATEWAY_SILENT(95, 7),

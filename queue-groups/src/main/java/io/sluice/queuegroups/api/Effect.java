@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.api;
 
+import java.util.List;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.queuegroups.api.transaction.ExtensionLimit;
 import java.util.SortedMap;
@@ -19,6 +20,7 @@ public sealed interface Effect
                 Effect.Settled,
                 Effect.Redriven,
                 Effect.OutboxOpened,
+                Effect.SchedulesDue,
                 Effect.QueueDeleted,
                 Effect.EndedUnused,
                 Effect.TransactionTimedOut,
@@ -99,6 +101,21 @@ public sealed interface Effect
      * @param name the transactional id
      */
     record TransactionTimedOut(long tenantId, String name, int timeoutMs, ExtensionLimit limit) implements Effect {}
+
+    /**
+     * Asks the leader for the next due times of repeating schedules, since replicas may have different time-zone data.
+     * It logs them as ADVANCE_SCHEDULES, once the tenant's limits admit the occurrences. The machine repeats the effect
+     * until then.
+     */
+    record SchedulesDue(long tenantId, long queueId, long nowMs, List<SchedulesDue.Due> schedules) implements Effect {
+        /**
+         * One schedule.
+         *
+         * @param occurs whether an occurrence is due at {@code dueMs}. Otherwise the schedule was stored or resumed then
+         * @param bytes the size of its message
+         */
+        public record Due(long hash, long revision, Recurrence recurrence, long dueMs, boolean occurs, long bytes) {}
+    }
 
     /** Reports to the leader's forwarder that an outbox has received its first messages. */
     record OutboxOpened(OutboxId id) implements Effect {}

@@ -39,6 +39,7 @@ public record QueueDetails(
     public static final String SCHEDULED = "scheduled";
 
     public static final String PREPARED = "prepared";
+    public static final String SCHEDULES = "schedules";
     public static final String PARKED = "parked";
 
     /** The age of the oldest prepared message, if there is one. */
@@ -69,9 +70,9 @@ public record QueueDetails(
                 + figures.getOrDefault("unretained", 0L);
     }
 
-    /** Returns the number of scheduled and prepared messages. They are not in the queue, so no other count has them. */
+    /** Returns the number of scheduled and prepared messages and of repeating schedules. No other count has them. */
     public long deferredMessages() {
-        return figures.getOrDefault(SCHEDULED, 0L) + figures.getOrDefault(PREPARED, 0L);
+        return figures.getOrDefault(SCHEDULED, 0L) + figures.getOrDefault(PREPARED, 0L) + figures.getOrDefault(SCHEDULES, 0L);
     }
 
     /** Returns these statistics as they will be {@code ms} later if nothing happens: only the ages grow. */

@@ -340,6 +340,9 @@ public sealed interface ShardEvent extends Effect {
      */
     record Returned(long sender, long sequence, int firstIndex, int count) implements ShardEvent {}
 
+    /** Says whether the message with this sequence number has replaced one under its id. Its confirm follows. */
+    record Scheduled(long sender, long sequence, boolean replaced) implements ShardEvent {}
+
     /**
      * The response to CLAIM: the connection now owns a session state. {@link Settled} is the response to each change of
      * the state, and {@link ConsumerClosed} reports that the connection has lost the state.

@@ -155,6 +155,9 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     public static final ShardQuestion<DeferredPage.Query, DeferredPage> DEFERRED =
             new ShardQuestion<>(33, DeferredPage.Query.class, DeferredPage.class, "deferred-page", Retry.BRIEF);
 
+    public static final ShardQuestion<SchedulePage.Query, SchedulePage> SCHEDULES =
+            new ShardQuestion<>(120, SchedulePage.Query.class, SchedulePage.class, "schedule-page", Retry.BRIEF);
+
     /** How long a request is retried while its shard has no leader. */
     public enum Retry {
         NEVER,

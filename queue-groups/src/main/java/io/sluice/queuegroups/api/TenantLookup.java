@@ -128,6 +128,14 @@ public interface TenantLookup {
         return false;
     }
 
+    /**
+     * Returns whether the occurrence of a repeating schedule is within the tenant's storage quota and publish rates,
+     * and if so, counts it against those rates.
+     */
+    default boolean admitOccurrence(long tenantId, long bytes) {
+        return true;
+    }
+
     /** Returns whether the tenant stores at least twice its storage quota. */
     default boolean isFarOverStorage(long tenantId) {
         return false;

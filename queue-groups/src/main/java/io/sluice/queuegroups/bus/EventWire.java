@@ -185,6 +185,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             start(out, 32, e);
         } else if (event instanceof ShardEvent.Forwarding e) {
             start(out, 39, e).appendLong(e.firstSequence()).appendLong(e.lastSequence());
+        } else if (event instanceof ShardEvent.Scheduled e) {
+            start(out, 60, e).appendLong(e.sequence()).appendByte((byte) (e.replaced() ? 1 : 0));
         } else if (event instanceof ShardEvent.Returned e) {
             start(out, 31, e).appendLong(e.sequence()).appendInt(e.firstIndex()).appendInt(e.count());
         } else {
@@ -227,6 +229,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 15 -> new ShardEvent.Claimed(sender, in.i64(), in.u8() != 0, state(in));
             case 16 -> new ShardEvent.Declared(sender, in.u8() != 0, in.u8() != 0, in.i64(), in.i32(), spec(in));
             case 30 -> new ShardEvent.RoutingApplied(sender);
+            case 60 -> new ShardEvent.Scheduled(sender, in.i64(), in.u8() != 0);
             case 31 -> new ShardEvent.Returned(sender, in.i64(), in.i32(), in.i32());
             case 32 -> new ShardEvent.RoutingUnchanged(sender);
             case 39 -> new ShardEvent.Forwarding(sender, in.i64(), in.i64());

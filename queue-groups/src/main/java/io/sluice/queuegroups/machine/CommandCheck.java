@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.AckOffsetsCommand;
@@ -163,8 +165,7 @@ public final class CommandCheck {
             case SETTLE_RECEIPTS -> SettleReceiptsCommand.read(in);
             case COUNT_READS -> CountReadsCommand.read(in);
             case MOVE_LINK_CURSOR -> MoveLinkCursorCommand.read(in);
-            case DECIDE -> DecideCommand.read(in);
-            case CHECK_PREPARED -> CheckPreparedCommand.read(in);
+            case DECIDE, CHECK_PREPARED, PUT_SCHEDULE, ADVANCE_SCHEDULES -> readForDeferred(type, in);
             case CHANGE_ROUTING -> ChangeRoutingCommand.read(in);
             case CLAIM, CHANGE_PRESENCE, END_PRESENCE, LIMIT_ABSENT_SESSIONS, RESET_OFFSETS ->
                 readForSessionState(type, in);
@@ -183,6 +184,18 @@ public final class CommandCheck {
             case SCREEN -> SelectorScanCommand.read(in);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
                 readMove(type, in);
+        };
+    }
+
+    private static Object readForDeferred(CommandType type, PayloadReader in) {
+        return switch (type) {
+            case DECIDE -> DecideCommand.read(in);
+            case CHECK_PREPARED -> CheckPreparedCommand.read(in);
+            case ADVANCE_SCHEDULES -> AdvanceSchedulesCommand.read(in);
+            default -> {
+                PutScheduleCommand put = PutScheduleCommand.read(in);
+                yield checkMessages(put, put.message(), 1);
+            }
         };
     }
 

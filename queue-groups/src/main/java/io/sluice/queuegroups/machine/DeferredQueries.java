@@ -1,5 +1,8 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.queuegroups.api.SchedulePage;
+import java.util.stream.Stream;
+import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule;
 import io.sluice.queuegroups.api.DeferredCounts;
 import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -44,7 +47,7 @@ public final class DeferredQueries {
         }
         PreparedMessages prepared = waiting.prepared();
         return new DeferredCounts(
-                waiting.scheduled().count(), prepared.count(), prepared.parkedCount(), prepared.oldestMs());
+                waiting.scheduled().count(), prepared.count(), prepared.parkedCount(), prepared.oldestMs(), waiting.schedules().count());
     }
 
     /** Returns the messages of one page, or null if the group or the queue does not exist. */
@@ -71,6 +74,21 @@ public final class DeferredQueries {
                 query.part() == DeferredPage.Part.SCHEDULED
                         ? waiting.scheduled().page(query.after(), max)
                         : waiting.prepared().page(query.after(), max));
+    }
+
+    /** Returns the repeating schedules of one page, or null if the group or the queue does not exist. */
+    public @Nullable List<RepeatingSchedule> schedules(SchedulePage.Query query) {
+        Queues queues = queuesOf(query.groupId());
+        if (queues == null || queues.find(query.queueId()) == null) {
+            return null;
+        }
+        QueueDeferrals waiting = queues.deferred().find(query.queueId());
+        if (waiting == null) {
+            return List.of();
+        }
+        return query.id().isEmpty()
+                ? waiting.schedules().page(query.after().number(), query.pageSize())
+                : Stream.ofNullable(waiting.schedules().find(DeferredRuns.hashOf(query.id(), false))).toList();
     }
 
     /** Returns the longest overdue messages of all queues. */

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.queuegroups.shard.leader.ScheduleAdvancer;
 import io.sluice.config.LogSettings;
 import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
@@ -135,8 +136,8 @@ final class ShardParts {
         this.lockouts = new Lockouts(leader, machine, env.tenants(), clock);
         HeaderReader headers = new HeaderReader(messages, this::propose);
         DepartureReader departures = new DepartureReader(messages, env.tenants());
-        this.dispatch =
-                new GroupDispatch(verticles, internalResponses, dropped, departures, forwarder::opened, headers::ask);
+        this.dispatch = new GroupDispatch(
+                verticles, internalResponses, dropped, departures, forwarder::opened, headers::ask, newAdvancer()::ask);
         Relocator.Reads copyReads = new Relocator.Reads(messages, env.fatal());
         this.relocator = newRelocator(copyReads);
         this.consolidator = ShardNumbers.isMemoryShard(shard) ? null : newConsolidator(copyReads);
@@ -232,6 +233,10 @@ final class ShardParts {
     }
 
     /** Any thread. */
+    private ScheduleAdvancer newAdvancer() {
+        return new ScheduleAdvancer(env.tenants(), node.threads().bodies(), shardStats::reportSkipped, this::propose);
+    }
+
     private void propose(ShardCommand command) {
         context.runOnContext(now -> leader.propose(new Pending(command, null)));
     }

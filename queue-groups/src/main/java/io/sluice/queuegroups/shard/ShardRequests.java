@@ -114,6 +114,7 @@ final class ShardRequests {
     private void define(ShardCommand command, Message<Object> message) {
         boolean brings = command.type() == CommandType.IMPORT_STATE
                 || command.type() == CommandType.IMPORT_MESSAGES
+                || command.type() == CommandType.PUT_SCHEDULE
                 || command.type() == CommandType.FORWARD;
         if (brings && leader.isShortOfDisk()) {
             message.fail(ErrorCode.UNAVAILABLE.wire(), "disk reserve: nodes are short of disk space");
@@ -135,6 +136,10 @@ final class ShardRequests {
                 || command.type() == CommandType.COPY_SUBSCRIPTION
                 || command.type() == CommandType.RESET_OFFSETS) {
             return logOwn(heap.limit(command));
+        }
+        if (command.type() == CommandType.PUT_SCHEDULE) {
+            String lack = node.stats().heap().refusal(command.tenantId(), HeapUse.BACKLOG, 0);
+            return lack == null ? logOwn(command) : Future.failedFuture(refusal(ErrorCode.QUOTA_EXCEEDED, lack));
         }
         if (forwardsDeadLetters(command)) {
             return markDeadLetters(command).compose(this::logOwn);

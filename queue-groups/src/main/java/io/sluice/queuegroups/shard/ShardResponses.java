@@ -84,6 +84,10 @@ final class ShardResponses {
                 ShardQuestion.DEFERRED,
                 query -> ofGroup(query.groupId(), machine -> machine.deferred().page(query, nowMs(machine)))
                         .compose(found -> new DeferredReader(readers.peeks).read(query, found)));
+        add(
+                ShardQuestion.SCHEDULES,
+                query -> ofGroup(query.groupId(), machine -> machine.deferred().schedules(query))
+                        .compose(found -> new DeferredReader(readers.peeks).readSchedules(query, found)));
         add(ShardQuestion.STREAMS, readers.streams::answer);
         add(
                 ShardQuestion.LINKED_STREAMS,

@@ -50,6 +50,8 @@ public final class EventList {
     private static final Map<Event.Kind, Event.Kind> IN_FORMAT_6 = Map.of(
             Event.Kind.ACKED_EVICTED,
             Event.Kind.MESSAGES_DROPPED,
+            Event.Kind.OCCURRENCES_SKIPPED,
+            Event.Kind.MESSAGES_DROPPED,
             Event.Kind.WORK_PAUSED,
             Event.Kind.FORWARDING_STALLED,
             Event.Kind.SETTING_IGNORED,

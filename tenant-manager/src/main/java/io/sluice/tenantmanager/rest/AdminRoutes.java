@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest;
 
+import io.sluice.tenantmanager.rest.queues.ScheduleHandler;
 import io.sluice.metrics.IgnoredSettings;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.AdminSettings;
@@ -146,6 +147,7 @@ public final class AdminRoutes {
         var policySettings = new ManagementSettings(parts.meters().events().ignoredSettings());
         new RoutingHandlers(control.state(), changes, shards, policySettings).addTo(handlers);
         new MessageHandlers(vertx, control, admission, shards, services.pages()).addTo(handlers);
+        new ScheduleHandler(control.state(), changes, shards, admission).addTo(handlers);
         addShardState(handlers, control, changes, shards);
         RedriveArrivals arrivals = new RedriveArrivals(vertx, control.state(), shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards), arrivals));

@@ -340,11 +340,7 @@ public final class RecordingShards implements DataShards {
 
     @Override
     public Future<DeferralOutcome> decide(int shard, long tenantId, long groupId, DecideCommand decide) {
-        DeferralOutcome outcome = switch (decide.decision()) {
-            case CANCEL -> DeferralOutcome.CANCELLED;
-            case COMMIT -> DeferralOutcome.COMMITTED;
-            case ROLL_BACK -> DeferralOutcome.ROLLED_BACK;
-        };
+        DeferralOutcome outcome = decide.decision().outcome();
         return shard == failingShard ? Future.failedFuture("shard has no leader") : Future.succeededFuture(outcome);
     }
 

@@ -328,6 +328,8 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
             writer.onRejected(inFlight, rejected, onResolved);
         } else if (event instanceof ShardEvent.Returned returned) {
             client.unrouted(returned.sequence(), returned.firstIndex(), returned.count());
+        } else if (event instanceof ShardEvent.Scheduled scheduled) {
+            client.scheduled(scheduled.sequence(), scheduled.replaced());
         } else if (event instanceof ShardEvent.ProducerOpened response) {
             onOpened(response);
         } else if (event instanceof ShardEvent.ProducerOwned owned) {

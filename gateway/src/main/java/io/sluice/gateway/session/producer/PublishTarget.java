@@ -1,5 +1,8 @@
 package io.sluice.gateway.session.producer;
 
+import io.sluice.queuegroups.api.Recurrence;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.session.lookup.QueueLookup;
 import io.sluice.gateway.session.scope.Receipts;
@@ -191,9 +194,9 @@ final class PublishTarget {
                 String problem = "PUBLISH to " + section.queue() + ": " + checked.problem();
                 return Checked.refused(Refusal.of(ErrorCode.BAD_FRAME, problem));
             }
-            if ((checked.flags() & MessageFormat.HAS_DEFERRAL) != 0
-                    && !FormatFeature.DEFERRED_MESSAGES.isIn(directory.version())) {
-                return Checked.refused(Refusal.deferralsTooNew());
+            Refusal undeferrable = checkDeferrals(checked.flags(), publish.messages(), position, section.count());
+            if (undeferrable != null) {
+                return Checked.refused(undeferrable);
             }
             // Another shard could only drop a message without a key, and would do so after the confirm.
             if (publish.isTransaction()
@@ -213,6 +216,26 @@ final class PublishTarget {
         }
         List<Ack> acks = publish.receipts().isEmpty() ? List.of() : new ArrayList<>();
         return new Checked(receiptsToAcks(publish, acks), sections, groupIds, acks, largest);
+    }
+
+    /** @param flags those of all the validated messages together */
+    private @Nullable Refusal checkDeferrals(int flags, ByteBuffer messages, int position, int count) {
+        if ((flags & MessageFormat.HAS_DEFERRAL) != 0 && !FormatFeature.DEFERRED_MESSAGES.isIn(directory.version())) {
+            return Refusal.deferralsTooNew();
+        } else if ((flags & MessageFormat.HAS_SCHEDULE) == 0) {
+            return null;
+        } else if (!FormatFeature.SCHEDULES.isIn(directory.version())) {
+            return Refusal.schedulesTooNew();
+        }
+        for (int i = 0, at = position; i < count; i++, at += MessageFormat.sizeBytes(messages, at)) {
+            ScheduleSection section = ScheduleSection.of(messages, at);
+            Repetition repetition = section == null ? null : section.repetition();
+            String problem = repetition == null ? null : Recurrence.problem(repetition);
+            if (problem != null) {
+                return Refusal.of(ErrorCode.BAD_FRAME, problem);
+            }
+        }
+        return null;
     }
 
     /** Returns whether a publish that passed {@link #check} only deletes keys of the group's state queues. */

@@ -1,5 +1,10 @@
 package io.sluice.gateway.session.pull;
 
+import java.util.function.Supplier;
+import io.sluice.queuegroups.api.SchedulePage;
+import java.util.stream.Stream;
+import java.util.function.Function;
+import java.nio.ByteBuffer;
 import io.sluice.gateway.session.lookup.QueueLookup;
 import io.sluice.gateway.session.scope.OpenRequests;
 import io.sluice.gateway.session.scope.SessionScope;
@@ -57,6 +62,7 @@ public final class DeferredSession {
      */
     public Future<DeferralOutcome> decide(String address, String id, Decision decision, long token) {
         requireName("id", id);
+        requireFormat(decision.feature());
         QueueRef queue = resolve(address, scope.principal.permissions()::mayPublish, "publish to");
         DecideCommand command = new DecideCommand(queue.queueId(), decision, id, token);
         scope.flow.operations.settled(1);
@@ -71,13 +77,7 @@ public final class DeferredSession {
     /** See {@link Operations#listDeferred}. */
     public Future<DeferredPage> list(String address, boolean prepared, String after, int maxMessages) {
         QueueRef queue = resolve(address, scope.principal.permissions()::mayConsume, "consume");
-        Cursor cursor = Cursor.parse(after);
-        if (cursor == null) {
-            throw Refusal.of(ErrorCode.BAD_FRAME, "the cursor is not from a page: omit it for the first page");
-        } else if (scope.flow.deliverThrottle.paused()) {
-            throw new Refusal(
-                    ErrorCode.THROTTLED, "this tenant's deliveries are throttled; try again", PageReads.RETRY_MS);
-        }
+        Cursor cursor = admitList(after);
         DeferredPage.Query query = DeferredPage.Query.of(
                 scope.principal.tenantId(),
                 new QueueId(queue.groupId(), queue.queueId()),
@@ -88,13 +88,37 @@ public final class DeferredSession {
         return read(queue.shard(), query, "there is no queue " + address);
     }
 
+    /** See {@link Operations#listSchedules}. */
+    public Future<SchedulePage> listSchedules(String address, String after, int maxMessages) {
+        requireFormat(FormatFeature.SCHEDULES);
+        QueueRef queue = resolve(address, scope.principal.permissions()::mayConsume, "consume");
+        SchedulePage.Query query = new SchedulePage.Query(
+                scope.principal.tenantId(), queue.groupId(), queue.queueId(), admitList(after), maxMessages, "", /* whole= */ true);
+        return read(
+                () -> scope.loop.node().router().ask(queue.shard(), ShardQuestion.SCHEDULES, query),
+                page -> page.items().stream().map(SchedulePage.Item::content),
+                "there is no queue " + address);
+    }
+
+    /** Returns the cursor of a list, unless the list must be refused. */
+    private Cursor admitList(String after) {
+        Cursor cursor = Cursor.parse(after);
+        if (cursor == null) {
+            throw Refusal.of(ErrorCode.BAD_FRAME, "the cursor is not from a page: omit it for the first page");
+        } else if (scope.flow.deliverThrottle.paused()) {
+            throw new Refusal(
+                    ErrorCode.THROTTLED, "this tenant's deliveries are throttled; try again", PageReads.RETRY_MS);
+        }
+        return cursor;
+    }
+
     /**
      * See {@link Operations#checkPrepared}. It does not wait for the delivery rate, which busy consumers could keep
      * exhausted. It reads little, since each message gets a limited number of checks.
      */
     public Future<List<Item>> check(String group, String owner, int maxMessages) {
         requireName("owner", owner);
-        requireFormat();
+        requireFormat(FormatFeature.DEFERRED_MESSAGES);
         GroupView home = lookup.homeGroup(group);
         if (!scope.principal.permissions().mayTransactIn(group)) {
             String denied = "API key " + scope.principal.keyName() + " may publish to no queue of that queue group";
@@ -156,18 +180,19 @@ public final class DeferredSession {
     }
 
     private Future<DeferredPage> read(int shard, DeferredPage.Query query, String missing) {
+        return read(
+                () -> scope.loop.node().router().ask(shard, ShardQuestion.DEFERRED, query),
+                page -> page.items().stream().map(Item::content),
+                missing);
+    }
+
+    private <T> Future<T> read(Supplier<Future<T>> question, Function<T, Stream<ByteBuffer>> contents, String missing) {
         if (!pages.isReady()) {
             String reason = "another list or check of this connection is open, or its memory is used up; try again";
             throw new Refusal(ErrorCode.THROTTLED, reason, PageReads.RETRY_MS);
         }
         scope.takeOperations(1);
-        return requests.open(
-                0,
-                done -> pages.read(
-                                () -> scope.loop.node().router().ask(shard, ShardQuestion.DEFERRED, query),
-                                page -> page.items().stream().map(Item::content),
-                                missing)
-                        .onComplete(done));
+        return requests.open(0, done -> pages.read(question, contents, missing).onComplete(done));
     }
 
     private Future<Long> send(Route route, Payload command, long bytes) {
@@ -184,7 +209,7 @@ public final class DeferredSession {
 
     /** Returns partition 0 of a defined queue, whichever partition the address names. */
     private QueueRef resolve(String address, BiPredicate<String, String> permitted, String action) {
-        requireFormat();
+        requireFormat(FormatFeature.DEFERRED_MESSAGES);
         QueueAddress parsed = QueueAddress.parse(address);
         if (parsed == null) {
             throw Refusal.of(ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(address)));
@@ -200,9 +225,9 @@ public final class DeferredSession {
         return new QueueRef(home.name(), parsed.queue(), home.shard(), home.groupId(), queue.queueId());
     }
 
-    private void requireFormat() {
-        if (!scope.clusterAllows(FormatFeature.DEFERRED_MESSAGES)) {
-            throw Refusal.deferralsTooNew();
+    private void requireFormat(FormatFeature feature) {
+        if (!scope.clusterAllows(feature)) {
+            throw feature == FormatFeature.SCHEDULES ? Refusal.schedulesTooNew() : Refusal.deferralsTooNew();
         }
     }
 

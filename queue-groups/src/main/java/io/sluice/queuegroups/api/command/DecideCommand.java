@@ -9,7 +9,8 @@ import io.sluice.queuegroups.api.CommandType;
  * Cancels a scheduled message of a home group, or commits or rolls back a prepared one. The response is a number, as
  * for a redrive: the ordinal of a {@link DeferralOutcome}, plus {@link #UNCHANGED}.
  *
- * <p>Layout 6: {@code u64 queueId, u8 decision, u64 requestId, string id}.
+ * <p>Layout 6: {@code u64 queueId, u8 decision, u64 requestId, string id}. Layout 7 adds the decisions
+ * from {@link Decision#MAKE_DUE} on.
  *
  * @param requestId random, and the same in each repeat. Once it has decided a message, it spares later ones
  */
@@ -24,7 +25,7 @@ public record DecideCommand(long queueId, Decision decision, String id, long req
 
     @Override
     public int layout() {
-        return FormatFeature.DEFERRED_MESSAGES.since();
+        return decision.feature().since();
     }
 
     @Override

@@ -179,9 +179,10 @@ public record PublishCommand(
         return !sections.isEmpty() && sections.get(0).routing() != null;
     }
 
-    private boolean defers() {
+    /** Returns whether any message has this flag of {@link MessageFormat}. */
+    public boolean hasFlag(int flag) {
         for (Section section : sections) {
-            if (section.defers()) {
+            if ((section.flags() & flag) != 0) {
                 return true;
             }
         }
@@ -203,13 +204,16 @@ public record PublishCommand(
 
     @Override
     public int layout() {
+        if (hasFlag(MessageFormat.HAS_SCHEDULE)) {
+            return FormatFeature.SCHEDULES.since();
+        }
         if (step != null) {
             return FormatFeature.SEQUENCE_STEPS.since();
         }
         if (link != null) {
             return FormatFeature.SHARING.since();
         }
-        if (defers()) {
+        if (hasFlag(MessageFormat.HAS_DEFERRAL)) {
             return FormatFeature.DEFERRED_MESSAGES.since();
         }
         if (keyedDigest != 0) {

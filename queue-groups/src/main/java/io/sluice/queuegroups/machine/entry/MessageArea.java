@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.entry;
 
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.command.ClaimCommand;
@@ -32,7 +33,7 @@ public record MessageArea(int position, int count) {
     /** Returns whether commands of this type can have messages. The reason of a nack counts as a message. */
     public static boolean canHaveMessages(CommandType type, int flags) {
         return switch (type) {
-            case PUBLISH, CLAIM, FORWARD, RELOCATE, INDEX_PAGE, IMPORT_MESSAGES, RESTORE_MESSAGES -> true;
+            case PUBLISH, PUT_SCHEDULE, CLAIM, FORWARD, RELOCATE, INDEX_PAGE, IMPORT_MESSAGES, RESTORE_MESSAGES -> true;
             case SETTLE, SETTLE_RECEIPTS -> (flags & FailureReasons.FLAG) != 0;
             default -> false;
         };
@@ -48,6 +49,7 @@ public record MessageArea(int position, int count) {
         try {
             return switch (reader.type()) {
                 case PUBLISH -> of(reader, PublishCommand.read(reader.payload()));
+                case PUT_SCHEDULE -> scan(reader, PutScheduleCommand.read(reader.payload()).message(), 1);
                 case CLAIM -> of(reader, ClaimCommand.read(reader.payload()));
                 case FORWARD -> of(reader, ForwardCommand.read(reader.payload()));
                 case INDEX_PAGE ->

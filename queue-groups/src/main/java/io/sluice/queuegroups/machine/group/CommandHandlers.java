@@ -102,7 +102,8 @@ final class CommandHandlers {
             case RESTORE_MESSAGES -> restore().restoreMessages(command, area, firstOrdinal);
             case COUNT_READS -> queueCommands.countReads(command);
             case MOVE_LINK_CURSOR -> linkCursors.move(command);
-            case DECIDE, CHECK_PREPARED -> new DeferredCommands(context, queues).apply(command);
+            case DECIDE, CHECK_PREPARED, PUT_SCHEDULE, ADVANCE_SCHEDULES ->
+                new DeferredCommands(context, queues).apply(command, area, firstOrdinal);
             case RESTORE_COUNTERS -> restore().restoreCounters(command);
             case RESTORE_PRODUCER -> lastEpoch = Math.max(lastEpoch, restore().restoreProducer(command));
             case EXPECT_LOCKOUT -> temporaryQueues.expectLockout(command);

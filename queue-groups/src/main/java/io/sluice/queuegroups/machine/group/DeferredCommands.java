@@ -1,5 +1,17 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.machine.entry.MessageArea;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.MessageFormat;
+import java.nio.charset.StandardCharsets;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.protocol.QueueOption;
+import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
+import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.protocol.ScheduleSection;
+import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedules;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
@@ -27,7 +39,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts the scheduled and prepared messages of a publish, and applies DECIDE and CHECK_PREPARED. */
+/** Accepts the scheduled and prepared messages of a publish, and applies the other commands that concern them. */
 record DeferredCommands(GroupContext context, Queues queues) {
     private static final Rejection MALFORMED = new Rejection(ErrorCode.BAD_FRAME, "the deferral is malformed");
 
@@ -40,13 +52,17 @@ record DeferredCommands(GroupContext context, Queues queues) {
             outcomes.rejectNext(MALFORMED.code, MALFORMED.message);
             return;
         }
-        Rejection rejection = check(queue, deferral, single, entry);
+        boolean replaces = hasSchedule(entry, single);
+        Rejection rejection = replaces ? checkPut(queue, deferral, single, entry) : check(queue, deferral, single, entry);
         if (rejection != null) {
             outcomes.rejectNext(rejection.code, rejection.message);
+        } else if (replaces) {
+            boolean replaced = put(queue, deferral, single, entry);
+            queues.deferred().getOrCreate(queue.definition().queueId()).rememberPut(outcomes.confirmScheduled(replaced), replaced);
         } else if (add(queue, deferral, single, entry, outcomes)) {
             outcomes.confirm(1);
         } else {
-            String remedy = deferral.isPrepared() ? "commit it or roll it back" : "cancel it";
+            String remedy = deferral.isPrepared() ? "commit it or roll it back" : context.shard().has(FormatFeature.SCHEDULES) ? "replace it, cancel it" : "cancel it";
             outcomes.rejectNext(
                     ErrorCode.ALREADY_EXISTS,
                     "a message with this id waits for queue "
@@ -75,6 +91,67 @@ record DeferredCommands(GroupContext context, Queues queues) {
         }
         outcomes.confirm(singles.size());
         return true;
+    }
+
+    private boolean hasSchedule(ByteBuffer entry, NewRun single) {
+        return (MessageFormat.flags(entry, single.offset()) & MessageFormat.HAS_SCHEDULE) != 0
+                && context.shard().has(FormatFeature.SCHEDULES);
+    }
+
+    /** Stores a message that has passed {@link #checkPut}, and returns whether it has replaced one. */
+    private boolean put(Queue queue, Deferral deferral, NewRun single, ByteBuffer entry) {
+        ScheduleSection section = Objects.requireNonNull(ScheduleSection.of(entry, single.offset()));
+        queue.totals().markUsed();
+        queues.scheduler().touch(queue);
+        return queues.deferred()
+                .getOrCreate(queue.definition().queueId())
+                .put(DeferredRuns.of(single, entry, deferral, queue.definition()), deferral, section.repetition());
+    }
+
+    /** As {@link #check}, for a message with a {@link ScheduleSection}. */
+    private @Nullable Rejection checkPut(Queue queue, Deferral deferral, NewRun single, ByteBuffer entry) {
+        ScheduleSection section = ScheduleSection.of(entry, single.offset());
+        if (section == null || section.problem(deferral) != null) {
+            return MALFORMED;
+        }
+        QueueDefinition definition = queue.definition();
+        String name = "queue " + definition.name();
+        QueueDeferrals waiting = queues.deferred().find(definition.queueId());
+        long hash = DeferredRuns.hashOf(deferral.id(), false);
+        boolean repeats = section.repetition() != null;
+        boolean isSchedule = waiting != null && waiting.schedules().find(hash) != null;
+        String dedupeHeader = definition.options().get(QueueOption.DEDUPE_HEADER);
+        if (repeats ? waiting != null && waiting.scheduled().has(hash) : isSchedule) {
+            return new Rejection(
+                    ErrorCode.ALREADY_EXISTS,
+                    "a " + (repeats ? "scheduled message" : "repeating schedule") + " of " + name
+                            + " has this id: cancel it first, or choose another id");
+        } else if (repeats && !isSchedule && waiting != null && waiting.schedules().count() >= RepeatingSchedules.MAX_COUNT) {
+            return new Rejection(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    name + " has " + RepeatingSchedules.MAX_COUNT + " repeating schedules: cancel some, or use another queue");
+        } else if (repeats
+                && MessageFormat.headerPosition(entry, single.offset(), dedupeHeader.getBytes(StandardCharsets.UTF_8)) >= 0) {
+            return new Rejection(
+                    ErrorCode.FORBIDDEN,
+                    name + " would drop occurrences as duplicates: remove the header " + dedupeHeader);
+        }
+        return check(queue, deferral, single, entry);
+    }
+
+    /** Tells the sender of a retransmitted publish again which of its first messages have replaced others. */
+    void resendPuts(ClientKey client, String producer, PublishCommand publish, int duplicateCount) {
+        long sequence = publish.firstSequence();
+        for (PublishCommand.Section section : publish.sections()) {
+            QueueDeferrals waiting = queues.deferred().find(section.queueId());
+            long end = Math.min(sequence + section.count(), publish.firstSequence() + duplicateCount);
+            for (; sequence < end; sequence++) {
+                Boolean replaced = waiting == null ? null : waiting.hasReplaced(DeferredRuns.publishOf(producer, sequence));
+                if (replaced != null) {
+                    context.emit(client, new ShardEvent.Scheduled(client.sender(), sequence, replaced));
+                }
+            }
+        }
     }
 
     private static boolean isWellFormed(Deferral deferral) {
@@ -125,11 +202,41 @@ record DeferredCommands(GroupContext context, Queues queues) {
         return why == null ? null : new Rejection(why.code(), why.message(queue));
     }
 
-    void apply(CommandReader command) {
-        if (command.type() == CommandType.DECIDE) {
-            decide(command);
+    void apply(CommandReader command, MessageArea area, int firstOrdinal) {
+        switch (command.type()) {
+            case DECIDE -> decide(command);
+            case PUT_SCHEDULE -> putSchedule(command, area, firstOrdinal);
+            case ADVANCE_SCHEDULES -> advance(AdvanceSchedulesCommand.read(command.payload()));
+            default -> checkPrepared(command);
+        }
+    }
+
+    private void putSchedule(CommandReader command, MessageArea area, int firstOrdinal) {
+        Queue queue = queues.find(PutScheduleCommand.read(command.payload()).queueId());
+        ByteBuffer entry = command.entry();
+        if (area.count() != 1) {
+            throw new MalformedCommandException("the message of a PUT_SCHEDULE does not add up");
+        } else if (queue == null) {
+            context.fail(command, ErrorCode.NOT_FOUND, RefusalCause.NO_QUEUE.text());
+            return;
+        }
+        NewRun single = new MessageScanner(entry, area, firstOrdinal, context)
+                .read(1, MessageFormat.flags(entry, area.position()), queue.definition())
+                .getFirst();
+        Deferral deferral = Deferral.of(entry, single.offset());
+        Rejection rejection = deferral == null ? MALFORMED : checkPut(queue, deferral, single, entry);
+        if (rejection != null) {
+            context.fail(command, rejection.code, rejection.message);
         } else {
-            checkPrepared(command);
+            respond(command, put(queue, Objects.requireNonNull(deferral), single, entry) ? 1 : 0);
+        }
+    }
+
+    private void advance(AdvanceSchedulesCommand command) {
+        Queue queue = queues.find(command.queueId());
+        if (queue != null) {
+            queues.deferred().advance(queue.definition(), command);
+            queues.scheduler().touch(queue);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Stamp;
@@ -104,6 +105,9 @@ final class PublishCommands {
                         stamp,
                         duplicateCount,
                         producers.sequences.digestOf(publish, command.entry()));
+        if (duplicateCount > 0 && publish.hasFlag(MessageFormat.HAS_SCHEDULE)) {
+            new DeferredCommands(context, queues).resendPuts(client, producer.name(), publish, duplicateCount);
+        }
         resendOutcomes(client, producer, first, first + duplicateCount - 1, duplicateOffset);
         if (first + duplicateCount <= last) {
             PublishOutcomes outcomes =

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.queuegroups.machine.queue.deferred.DeferredRuns;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -55,6 +56,16 @@ final class PublishOutcomes {
     void confirm(long count) {
         flushRejections();
         next += count;
+    }
+
+    /**
+     * Confirms a message that may have replaced another one under its id, and tells its client whether it did. Returns
+     * the hash of {@link DeferredRuns#publishOf}.
+     */
+    long confirmScheduled(boolean replaced) {
+        flushRejections();
+        context.emit(client, new ShardEvent.Scheduled(client.sender(), next, replaced));
+        return DeferredRuns.publishOf(producer.name(), next++);
     }
 
     /**

@@ -161,7 +161,7 @@ public final class QueueSurveyor {
         long storedCount = current.isStream() ? described(queue, stats).streamMessages() : queue.storedMessages();
         long outboxCount = QueueUsage.waitingFor(queues, current);
         DeferredMessages deferred = queues.deferred();
-        long preparedCount = deferred.count(current.queueId()) - deferred.scheduledCount(current.queueId());
+        long undecidedCount = deferred.count(current.queueId()) - deferred.scheduledCount(current.queueId());
         QueueSurvey.Arriving arriving =
                 arrivals.getOrDefault(current.queueId(), QueueSurvey.Arriving.none(current.queueId()));
         long deadLetters = queues.outboxes().deadLetterCount(current);
@@ -172,7 +172,7 @@ public final class QueueSurveyor {
                 current.queueId(),
                 current.name(),
                 ByteBuffer.wrap(own.toBytes()),
-                storedCount + outboxCount + preparedCount + arriving.results() + (losesDeadLetters ? deadLetters : 0),
+                storedCount + outboxCount + undecidedCount + arriving.results() + (losesDeadLetters ? deadLetters : 0),
                 outboxCount
                         + deadLetters
                         + (retains

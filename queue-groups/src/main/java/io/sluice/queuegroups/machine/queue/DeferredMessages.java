@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.queuegroups.machine.queue.deferred.ReleaseOutbox;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.Partitioner;
 import io.sluice.queuegroups.api.OutboxId;
@@ -88,7 +90,14 @@ public final class DeferredMessages {
 
     public DeferralOutcome decide(QueueDefinition queue, DecideCommand command) {
         QueueDeferrals found = find(queue.queueId());
-        return found == null ? DeferralOutcome.UNKNOWN : found.decide(command, run -> release(queue, run));
+        return found == null ? DeferralOutcome.UNKNOWN : found.decide(command, new Release(queue));
+    }
+
+    public void advance(QueueDefinition queue, AdvanceSchedulesCommand command) {
+        QueueDeferrals found = find(queue.queueId());
+        if (found != null) {
+            found.advance(command, new Release(queue));
+        }
     }
 
     long nextDueMs(long queueId) {
@@ -99,7 +108,7 @@ public final class DeferredMessages {
     void tick(QueueDefinition queue, WorkBudget budget) {
         QueueDeferrals found = find(queue.queueId());
         if (found != null) {
-            found.tick(budget, run -> release(queue, run));
+            found.tick(queue.queueId(), budget, new Release(queue));
             removeIfEmpty(queue.queueId());
         }
     }
@@ -111,15 +120,32 @@ public final class DeferredMessages {
     }
 
     /** Each partition has its own outbox, so a full one does not hold up the others. */
-    private void release(QueueDefinition queue, Run waiting) {
-        Run run = DeferredRuns.released(waiting, context.nowMs());
-        int partition = DeferredRuns.partitionIn(waiting, queue.partitions());
-        if (partition == Partitioner.ANY) {
-            outboxes.park(queue.queueId(), run);
-        } else if (partition == 0) {
-            outboxes.add(context.groupId(), OutboxId.forFirstPartition(queue.queueId()), run);
-        } else {
-            outboxes.add(context.groupId(), OutboxId.forPartition(queue.queueId(), partition), run);
+    private final class Release implements ReleaseOutbox {
+        private final QueueDefinition queue;
+
+        Release(QueueDefinition queue) {
+            this.queue = queue;
+        }
+
+        @Override
+        public long add(Run waiting, long dueMs) {
+            long id = outboxOf(waiting);
+            outboxes.add(context.groupId(), id, DeferredRuns.released(waiting, context.nowMs(), dueMs));
+            return outboxes.firstPosition(id) + outboxes.waitingCount(id) - 1;
+        }
+
+        @Override
+        public boolean holds(Run waiting, long position) {
+            return outboxes.firstPosition(outboxOf(waiting)) <= position;
+        }
+
+        private long outboxOf(Run waiting) {
+            int partition = DeferredRuns.partitionIn(waiting, queue.partitions());
+            return switch (partition) {
+                case Partitioner.ANY -> queue.queueId() | OutboxId.WILLS;
+                case 0 -> OutboxId.forFirstPartition(queue.queueId());
+                default -> OutboxId.forPartition(queue.queueId(), partition);
+            };
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import it.unimi.dsi.fastutil.longs.LongList;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.OutboxId;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param route null unless the messages go to an exchange: as dead letters, or because their delay has ended
  * @param origins one for each range if there is a route, else empty
  * @param failures the reasons of the dead letters that have one, by the number of their range
+ * @param dueTimes one for each range. It has a meaning only for the occurrence of a repeating schedule
  * @param refusableCount the number of messages, counted from the start, that a full partition may refuse; their
  *     producer then gets a rejection. The others wait for capacity
  * @param subscription the topic's subscription to which redriven messages return; otherwise empty
@@ -32,16 +34,17 @@ public record OutboxHead(
         @Nullable DeadLetterRoute route,
         List<DeadLetterOrigin> origins,
         Map<Integer, FailureRef> failures,
+        LongList dueTimes,
         int refusableCount,
         String subscription) {
 
     OutboxHead withSubscription(String name) {
         return new OutboxHead(
-                id, firstPosition, ranges, waitingCount, oldestMs, route, origins, failures, refusableCount, name);
+                id, firstPosition, ranges, waitingCount, oldestMs, route, origins, failures, dueTimes, refusableCount, name);
     }
 
     public OutboxHead withRefusable(int count) {
         return new OutboxHead(
-                id, firstPosition, ranges, waitingCount, oldestMs, route, origins, failures, count, subscription);
+                id, firstPosition, ranges, waitingCount, oldestMs, route, origins, failures, dueTimes, count, subscription);
     }
 }

@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine.queue;
 
+import it.unimi.dsi.fastutil.longs.LongArrayList;
+import it.unimi.dsi.fastutil.longs.LongList;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.Effect;
@@ -433,6 +435,7 @@ public final class Outboxes {
         List<MessageRange> ranges = new ArrayList<>();
         List<DeadLetterOrigin> origins = new ArrayList<>();
         Map<Integer, FailureRef> failures = new TreeMap<>();
+        LongList dueTimes = new LongArrayList();
         int[] left = {maxCount};
         outbox.runs.visit(chunk -> true, run -> {
             ranges.add(new MessageRange(run.index(), run.ordinal(), Math.min(left[0], run.count())));
@@ -442,6 +445,7 @@ public final class Outboxes {
             if (run.failure() != null) {
                 failures.put(ranges.size() - 1, run.failure());
             }
+            dueTimes.add(run.readyMs());
             left[0] -= run.count();
             return left[0] > 0;
         });
@@ -457,6 +461,7 @@ public final class Outboxes {
                 outbox.route,
                 origins,
                 failures,
+                dueTimes,
                 /* refusableCount= */ 0,
                 "");
     }

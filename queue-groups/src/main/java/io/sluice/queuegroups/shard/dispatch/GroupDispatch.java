@@ -20,6 +20,7 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
     private final DroppedMessages dropped;
     private final DepartureReader departures;
     private final BiConsumer<Long, Effect.LanesWanted> headers;
+    private final BiConsumer<Long, Effect.SchedulesDue> schedules;
     private final Consumer<OutboxId> forwarder;
     private final List<QueueGroupVerticle> touched = new ArrayList<>();
 
@@ -29,7 +30,9 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
             DroppedMessages dropped,
             DepartureReader departures,
             Consumer<OutboxId> forwarder,
-            BiConsumer<Long, Effect.LanesWanted> headers) {
+            BiConsumer<Long, Effect.LanesWanted> headers,
+            BiConsumer<Long, Effect.SchedulesDue> schedules) {
+        this.schedules = schedules;
         this.forwarder = forwarder;
         this.verticles = verticles;
         this.internal = internal;
@@ -62,6 +65,10 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
         }
         if (effect instanceof Effect.LanesWanted wanted) {
             headers.accept(groupId, wanted);
+            return;
+        }
+        if (effect instanceof Effect.SchedulesDue due) {
+            schedules.accept(groupId, due);
             return;
         }
         if (internal.takes(origin, effect)) {

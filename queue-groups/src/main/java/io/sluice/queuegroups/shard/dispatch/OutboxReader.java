@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.dispatch;
 
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.LastFailure;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the oldest messages of an outbox from the log. It does so in the tenant's slices, never on an event loop. A
- * scheduled or prepared message loses its deferral here.
+ * scheduled or prepared message loses its deferral here, and the occurrence of a schedule gets its headers.
  *
  * <p>Safe for any thread.
  */
@@ -124,7 +125,7 @@ public final class OutboxReader {
         }
 
         private byte[] copy(ByteBuffer stored, int range) {
-            ByteBuffer message = Deferral.isIn(stored, 0) ? Deferral.removeFrom(stored) : stored;
+            ByteBuffer message = ScheduleSection.released(stored, head.dueTimes().getLong(range));
             DeadLetterRoute route = head.route();
             if (route != null) {
                 DeadLetterOrigin origin = head.origins().get(range);

@@ -36,6 +36,7 @@ final class HeapGuard {
 
     private static final int DELAYED_MESSAGE_BYTES = 400;
     /** As a key of a state queue, or as an id that finds repeats. */
+    private static final int SCHEDULE_BYTES = 1_000;
     private static final int KEYED_MESSAGE_BYTES = 100;
 
     private final HeapAccount account;
@@ -164,7 +165,9 @@ final class HeapGuard {
         long bytes = chargesBodies ? publish.sizeBytes() : 0;
         for (PublishCommand.Section section :
                 PublishCommand.read(new PayloadReader(publish)).sections()) {
-            if ((section.flags() & (MessageFormat.HAS_DELAY | MessageFormat.HAS_DEFERRAL)) != 0) {
+            if ((section.flags() & MessageFormat.HAS_SCHEDULE) != 0) {
+                bytes += (long) SCHEDULE_BYTES * section.count();
+            } else if ((section.flags() & (MessageFormat.HAS_DELAY | MessageFormat.HAS_DEFERRAL)) != 0) {
                 bytes += (long) DELAYED_MESSAGE_BYTES * section.count();
             } else if ((section.flags() & (MessageFormat.HAS_KEY | MessageFormat.HAS_HEADERS)) != 0) {
                 bytes += (long) KEYED_MESSAGE_BYTES * section.count();

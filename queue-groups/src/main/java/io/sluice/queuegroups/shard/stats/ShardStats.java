@@ -152,6 +152,11 @@ public final class ShardStats implements ChangeVisitor {
         node.stuck().reportEvicted(tenantId, count);
     }
 
+    /** Tells the tenant that repeating schedules of the queue have skipped so many due times. Any thread. */
+    public void reportSkipped(long tenantId, String queue, long count) {
+        node.stuck().reportSkipped(tenantId, queue, count);
+    }
+
     public void leading() {
         leads = true;
         node.leading(shard, tenants, evictable);

@@ -134,6 +134,12 @@ public final class StuckItems {
         events.happened(Event.Kind.ACKED_EVICTED, tenants.name(tenantId), "storageBytes", text, count);
     }
 
+    void reportSkipped(long tenantId, String queue, long count) {
+        String text = "Repeating schedules of " + queue + " have skipped due times, because an earlier occurrence was"
+                + " late. Check for a full queue, a limit of the tenant or an outage.";
+        events.happened(Event.Kind.OCCURRENCES_SKIPPED, tenants.name(tenantId), queue, text, count);
+    }
+
     /** The shards that lead here and have been walked; at least 1. */
     int shardCount() {
         return Math.max(1, byShard.size());

@@ -88,7 +88,7 @@ public final class MessageHandlers {
     }
 
     private void listDeferred(Request request, DeferredPage.Part part) {
-        QueuePath at = DecisionHandlers.homeOf(state, request);
+        QueuePath at = DecisionHandlers.homeOf(state, request, FormatFeature.DEFERRED_MESSAGES);
         DeferredPage.Cursor after = DeferredPage.Cursor.parse(request.parameter("after", ""));
         if (after == null) {
             throw Declined.invalid("after", "must be the value of 'next' from the previous page");

@@ -1,5 +1,9 @@
 package io.sluice.tenantmanager.service.change;
 
+import io.sluice.queuegroups.api.ShardCommand;
+import java.nio.ByteBuffer;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.queuegroups.api.command.DecideCommand;
@@ -31,6 +35,9 @@ public record DeferredDecisions(DataShards shards) {
             case CANCEL -> "cancel scheduled message";
             case COMMIT -> "commit prepared message";
             case ROLL_BACK -> "roll back prepared message";
+            case MAKE_DUE -> "make scheduled message due";
+            case PAUSE -> "pause schedule";
+            case RESUME -> "resume schedule";
         };
         DecideCommand command = new DecideCommand(
                 home.queue().id(), decision, id, ThreadLocalRandom.current().nextLong());
@@ -46,6 +53,33 @@ public record DeferredDecisions(DataShards shards) {
                                 .map(outcome -> result(decision, outcome, quoted + " of " + address))));
     }
 
+    /**
+     * Returns the order that stores or replaces a repeating schedule.
+     *
+     * @param message in wire form, with its sections
+     */
+    public ChangeOrder putSchedule(TenantRecord tenant, QueuePart home, String id, ByteBuffer message) {
+        GroupRecord group = home.group();
+        ShardCommand command = new PutScheduleCommand(home.queue().id(), message).forGroup(tenant.id(), group.id());
+        return new ChangeOrder.Direct(
+                new Note("put schedule", tenant.name() + ":" + group.name() + "/" + home.queue().name(), "id " + TransactionReader.quote(id)),
+                key -> denied(key, group.name(), home.queue().name()),
+                null,
+                null,
+                ShardChanges.refusingIfUnavailable(
+                        group,
+                        () -> PartitionCalls.withTimeout(group, shards.tell(group.shard(), command))
+                                .map(refusal -> refusal.map(DeferredDecisions::refused).orElse(DirectResult.CHANGED))));
+    }
+
+    private static DirectResult refused(ShardEvent.Failed failed) {
+        return DirectResult.of(switch (failed.code()) {
+            case NOT_FOUND -> Refused.notFound(failed.explanation());
+            case QUOTA_EXCEEDED -> Refused.quota("", failed.explanation());
+            default -> Refused.conflict("", failed.explanation());
+        });
+    }
+
     /** Returns why the API key may not decide, or null. The permission to publish is enough, as it is for a client. */
     private static @Nullable String denied(Principal key, String group, String queue) {
         return key.permissions().mayPublish(group, queue) || key.permissions().mayManage(group, queue)
@@ -55,21 +89,20 @@ public record DeferredDecisions(DataShards shards) {
     }
 
     private static DirectResult result(Decision decision, DeferralOutcome outcome, String name) {
-        String message = (decision == Decision.CANCEL ? "scheduled" : "prepared") + " message " + name;
+        if (outcome == decision.outcome()) {
+            return DirectResult.CHANGED;
+        } else if (decision == Decision.PAUSE || decision == Decision.RESUME) {
+            return DirectResult.of(Refused.notFound("there is no repeating schedule " + name + ": check the id"));
+        }
+        String message = (decision.isForPrepared() ? "prepared" : "scheduled") + " message " + name;
         return switch (outcome) {
             case UNKNOWN ->
                 DirectResult.of(Refused.notFound("no " + message + " waits, and no outcome is remembered for it:"
                         + " check the id; the message may also have been delivered or dropped earlier"));
-            case CANCELLED -> DirectResult.CHANGED;
+            case CANCELLED -> conflict(message + " was already cancelled: publish it again if it is needed");
             case TOO_LATE -> conflict(message + " was already due, and is in its queue or on its way there");
-            case COMMITTED ->
-                decision == Decision.COMMIT
-                        ? DirectResult.CHANGED
-                        : conflict(message + " was already committed, and is in its queue or on its way there");
-            case ROLLED_BACK ->
-                decision == Decision.ROLL_BACK
-                        ? DirectResult.CHANGED
-                        : conflict(message + " was already rolled back: publish it again if it is needed");
+            case COMMITTED -> conflict(message + " was already committed, and is in its queue or on its way there");
+            case ROLLED_BACK -> conflict(message + " was already rolled back: publish it again if it is needed");
         };
     }
 

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 record DeferredNotes(ControlState state, DataShards shards) {
     private static final int QUEUES_PER_QUERY = 100;
 
-    private record Counts(long scheduled, long prepared) {
+    private record Counts(long scheduled, long prepared, long schedules) {
         Counts plus(Collection<Report> reports) {
             return new Counts(
-                    scheduled + sum(reports, QueueDetails.SCHEDULED), prepared + sum(reports, QueueDetails.PREPARED));
+                    scheduled + sum(reports, QueueDetails.SCHEDULED), prepared + sum(reports, QueueDetails.PREPARED), schedules + sum(reports, QueueDetails.SCHEDULES));
         }
 
         private static long sum(Collection<Report> reports, String figure) {
@@ -79,7 +79,7 @@ record DeferredNotes(ControlState state, DataShards shards) {
     }
 
     private Future<Counts> count(GroupRecord group, List<QueueId> ids) {
-        Future<Counts> all = Future.succeededFuture(new Counts(0, 0));
+        Future<Counts> all = Future.succeededFuture(new Counts(0, 0, 0));
         for (int from = 0; from < ids.size(); from += QUEUES_PER_QUERY) {
             List<QueueId> some = ids.subList(from, Math.min(ids.size(), from + QUEUES_PER_QUERY));
             all = all.compose(earlier -> Surveys.withTimeout(shards.stats(group.shard(), some))
@@ -89,15 +89,15 @@ record DeferredNotes(ControlState state, DataShards shards) {
     }
 
     private static Stream<String> ofDeletion(Counts counts) {
-        return Stream.concat(
+        return Stream.of(
                 unlessNone("the deletion includes ", counts.scheduled, "scheduled message"),
-                unlessNone("the deletion includes ", counts.prepared, "prepared message"));
+                unlessNone("the deletion includes ", counts.prepared, "prepared message"), unlessNone("the deletion includes ", counts.schedules, "repeating schedule")).flatMap(Function.identity());
     }
 
     private static Stream<String> ofPurge(Counts counts) {
-        return Stream.concat(
+        return Stream.of(
                 unlessNone("the purge includes ", counts.scheduled, "scheduled message"),
-                unlessNone("the purge leaves ", counts.prepared, "prepared message"));
+                unlessNone("the purge leaves ", counts.prepared, "prepared message"), unlessNone("the purge leaves ", counts.schedules, "repeating schedule")).flatMap(Function.identity());
     }
 
     private static Stream<String> unlessNone(String lead, long count, String noun) {

@@ -28,6 +28,11 @@ public final class DeferredRuns {
         return hash(keyName.length() + "/" + keyName + owner);
     }
 
+    /** Returns the hash of a publish, under which a queue remembers whether it has replaced a message. */
+    public static long publishOf(String producer, long sequence) {
+        return hash(sequence + "/" + producer);
+    }
+
     private static long hash(String text) {
         return ByteBuffer.wrap(MappedNames.sha256(text)).getLong();
     }
@@ -46,9 +51,9 @@ public final class DeferredRuns {
         return with(message.run(), message.run().publishedMs(), hash, partition);
     }
 
-    /** Returns the message as it enters an outbox now. */
-    public static Run released(Run waiting, long nowMs) {
-        return with(waiting, nowMs, /* hash= */ 0, /* partition= */ 0);
+    /** Returns the message as it enters an outbox now. Its {@link Run#readyMs} is the due time of an occurrence. */
+    public static Run released(Run waiting, long nowMs, long dueMs) {
+        return with(waiting, nowMs, /* hash= */ 0, /* partition= */ 0).withTimes(dueMs, Run.NEVER);
     }
 
     private static Run with(Run run, long timeMs, long hash, int partition) {

@@ -1,5 +1,13 @@
 package io.sluice.queuegroups.machine.queue.deferred;
 
+import java.util.Objects;
+import io.sluice.queuegroups.api.Origin;
+import org.jspecify.annotations.Nullable;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Repetition;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
@@ -19,19 +27,25 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The scheduled and prepared messages of one queue, and the rules by which they are decided.
+ * The scheduled and prepared messages and the repeating schedules of one queue, and the rules by which they are
+ * decided. Scheduled messages and repeating schedules share one set of ids.
  *
  * <p><em>Invariants:</em> each waiting message has one reference in the tenant's ledger. It leaves exactly once: it is
- * dropped, or passed to the caller's outbox.
+ * dropped, or passed to the caller's outbox. Each occurrence of a repeating schedule is a further reference.
  */
 public final class QueueDeferrals {
-    private static final int HEAP_BYTES = 1_200;
+    private static final int HEAP_BYTES = 1_800;
+    private static final ClientKey LEADER = new ClientKey(Origin.INTERNAL.pack(), 0);
 
     private final GroupContext context;
     private final RecentOutcomes decided = new RecentOutcomes();
     /** Apart from {@link #decided}, so that a burst of due messages does not displace a recent cancellation. */
     private final RecentOutcomes due = new RecentOutcomes();
 
+    /** By {@link DeferredRuns#publishOf}: {@code CANCELLED} if the publish replaced a message, else {@code COMMITTED}. */
+    private final RecentOutcomes replacements = new RecentOutcomes();
+
+    private final RepeatingSchedules schedules = new RepeatingSchedules();
     private ScheduledMessages scheduled = new ScheduledMessages();
     private PreparedMessages prepared = new PreparedMessages();
 
@@ -47,21 +61,25 @@ public final class QueueDeferrals {
         return prepared;
     }
 
+    public RepeatingSchedules schedules() {
+        return schedules;
+    }
+
     public long count() {
-        return scheduled.count() + prepared.count();
+        return scheduled.count() + prepared.count() + schedules.count();
     }
 
     public long bytes() {
-        return scheduled.bytes() + prepared.bytes();
+        return scheduled.bytes() + prepared.bytes() + schedules.bytes();
     }
 
     public long heapBytes() {
-        return HEAP_BYTES + scheduled.heapBytes() + prepared.heapBytes() + decided.heapBytes() + due.heapBytes();
+        return HEAP_BYTES + scheduled.heapBytes() + prepared.heapBytes() + decided.heapBytes() + due.heapBytes() + replacements.heapBytes() + schedules.heapBytes();
     }
 
     /** Returns whether no message waits, and no outcome is remembered. */
     public boolean isEmpty() {
-        return count() == 0 && decided.isEmpty() && due.isEmpty();
+        return count() == 0 && decided.isEmpty() && due.isEmpty() && replacements.isEmpty();
     }
 
     /**
@@ -76,7 +94,7 @@ public final class QueueDeferrals {
         boolean added = deferral.isPrepared()
                 ? prepared.add(new Prepared(
                         run.withTimes(dueMs, Run.NEVER), DeferredRuns.ownerOf(keyName, deferral.owner()), 0))
-                : scheduled.add(run, dueMs, nowMs);
+                : schedules.find(DeferredRuns.hashIn(run)) == null && scheduled.add(run, dueMs, nowMs);
         if (added) {
             context.ledger().acquire(run);
             due.remove(DeferredRuns.hashIn(run));
@@ -85,48 +103,109 @@ public final class QueueDeferrals {
     }
 
     /**
-     * Applies a decision to the message that waits under its id, or else looks up the outcome of the last such message.
-     *
-     * @param outbox receives a committed message, and must acquire it
+     * Stores a scheduled message or a repeating schedule, and returns whether it has replaced one. Its id must not be
+     * in use for the other of the two kinds.
      */
-    public DeferralOutcome decide(DecideCommand command, Consumer<Run> outbox) {
-        boolean cancels = command.decision() == Decision.CANCEL;
-        long hash = DeferredRuns.hashOf(command.id(), !cancels);
-        Run run = decided.isRepeat(hash, command.requestId())
-                ? null
-                : cancels ? scheduled.remove(hash) : prepared.remove(hash);
-        if (run == null) {
-            DeferralOutcome earlier = decided.outcomeOf(hash);
-            return earlier == DeferralOutcome.UNKNOWN ? due.outcomeOf(hash) : earlier;
+    public boolean put(Run run, Deferral deferral, @Nullable Repetition repetition) {
+        long hash = DeferredRuns.hashIn(run);
+        Run old = repetition == null ? scheduled.remove(hash) : schedules.put(run, repetition, context.nowMs());
+        if (repetition == null) {
+            scheduled.add(run, deferral.dueMs(context.nowMs()), context.nowMs());
         }
-        DeferralOutcome outcome = switch (command.decision()) {
-            case CANCEL -> DeferralOutcome.CANCELLED;
-            case COMMIT -> DeferralOutcome.COMMITTED;
-            case ROLL_BACK -> DeferralOutcome.ROLLED_BACK;
-        };
-        if (outcome == DeferralOutcome.COMMITTED) {
-            outbox.accept(run);
+        context.ledger().acquire(run);
+        due.remove(hash);
+        if (old != null) {
+            context.ledger().release(old);
         }
-        context.ledger().release(run);
+        return old != null;
+    }
+
+    /** Remembers the result of {@link #put} for a retransmission of that publish. */
+    public void rememberPut(long publishHash, boolean replaced) {
+        DeferralOutcome outcome = replaced ? DeferralOutcome.CANCELLED : DeferralOutcome.COMMITTED;
+        replacements.put(publishHash, outcome, 0, context.nowMs());
+    }
+
+    /** Returns whether that publish has replaced a message, or null if that is not remembered. */
+    public @Nullable Boolean hasReplaced(long publishHash) {
+        DeferralOutcome outcome = replacements.outcomeOf(publishHash);
+        return outcome == DeferralOutcome.UNKNOWN ? null : outcome == DeferralOutcome.CANCELLED;
+    }
+
+    /** Applies a decision to what waits under its id, or else looks up the outcome of the last such message. */
+    public DeferralOutcome decide(DecideCommand command, ReleaseOutbox outbox) {
+        Decision decision = command.decision();
+        long hash = DeferredRuns.hashOf(command.id(), decision.isForPrepared());
+        if (decided.isRepeat(hash, command.requestId())) {
+            return decided.outcomeOf(hash);
+        }
+        RepeatingSchedule schedule = schedules.find(hash);
+        boolean applies = schedule == null ? decideOnce(decision, hash, outbox) : decideRepeating(decision, schedule);
+        if (!applies) {
+            return earlierOutcome(decision, hash);
+        }
+        DeferralOutcome outcome = decision.outcome();
         decided.put(hash, outcome, command.requestId(), context.nowMs());
         return outcome;
     }
 
-    public long nextDueMs() {
-        return Math.min(scheduled.nextDueMs(), Math.min(decided.nextDueMs(), due.nextDueMs()));
+    private boolean decideOnce(Decision decision, long hash, ReleaseOutbox outbox) {
+        Run run = switch (decision) {
+            case CANCEL, MAKE_DUE -> scheduled.remove(hash);
+            case COMMIT, ROLL_BACK -> prepared.remove(hash);
+            case PAUSE, RESUME -> null;
+        };
+        if (run == null) {
+            return false;
+        }
+        if (decision == Decision.COMMIT || decision == Decision.MAKE_DUE) {
+            outbox.add(run, context.nowMs());
+        }
+        context.ledger().release(run);
+        return true;
     }
 
-    /**
-     * Forgets old outcomes and releases due messages, within the budget.
-     *
-     * @param outbox receives each due message, and must acquire it
-     */
-    public void tick(WorkBudget budget, Consumer<Run> outbox) {
+    private boolean decideRepeating(Decision decision, RepeatingSchedule schedule) {
+        switch (decision) {
+            case CANCEL -> context.ledger().release(Objects.requireNonNull(schedules.remove(schedule.hash())));
+            case MAKE_DUE -> schedules.makeDue(schedule, context.nowMs());
+            case PAUSE, RESUME -> schedules.setPaused(schedule, decision == Decision.PAUSE, context.nowMs());
+            case COMMIT, ROLL_BACK -> {}
+        }
+        return !decision.isForPrepared();
+    }
+
+    private DeferralOutcome earlierOutcome(Decision decision, long hash) {
+        DeferralOutcome earlier = decided.outcomeOf(hash);
+        if (decision == Decision.PAUSE || decision == Decision.RESUME) {
+            return DeferralOutcome.UNKNOWN;
+        } else if (earlier == DeferralOutcome.COMMITTED && !decision.isForPrepared()) {
+            return DeferralOutcome.TOO_LATE;
+        }
+        return earlier == DeferralOutcome.UNKNOWN ? due.outcomeOf(hash) : earlier;
+    }
+
+    public void advance(AdvanceSchedulesCommand command, ReleaseOutbox outbox) {
+        command.schedules().forEach(each -> schedules.advance(each, outbox));
+    }
+
+    public long nextDueMs() {
+        long expiryMs = Math.min(replacements.nextDueMs(), Math.min(decided.nextDueMs(), due.nextDueMs()));
+        return Math.min(expiryMs, Math.min(scheduled.nextDueMs(), schedules.nextDueMs()));
+    }
+
+    /** Forgets old outcomes, releases due messages and tells the leader of due schedules, within the budget. */
+    public void tick(long queueId, WorkBudget budget, ReleaseOutbox outbox) {
         long nowMs = context.nowMs();
         decided.expire(nowMs, budget);
         due.expire(nowMs, budget);
+        replacements.expire(nowMs, budget);
+        List<Effect.SchedulesDue.Due> dueSchedules = schedules.pollDue(nowMs, budget, outbox);
+        if (!dueSchedules.isEmpty()) {
+            context.emit(LEADER, new Effect.SchedulesDue(context.tenantId(), queueId, nowMs, dueSchedules));
+        }
         for (Run run : scheduled.pollDue(nowMs, budget)) {
-            outbox.accept(run);
+            outbox.add(run, nowMs);
             context.ledger().release(run);
             // An earlier message with this id may have been cancelled.
             decided.remove(DeferredRuns.hashIn(run));
@@ -134,7 +213,7 @@ public final class QueueDeferrals {
         }
     }
 
-    /** Drops the scheduled messages, and returns their number. */
+    /** Drops the scheduled messages, and returns their number. Repeating schedules stay. */
     public long purge(PendingReleases releases) {
         long count = scheduled.count();
         scheduled.releaseLater(releases);
@@ -145,19 +224,26 @@ public final class QueueDeferrals {
     public long releaseAll(PendingReleases releases) {
         RunDeque runs = new RunDeque();
         prepared.all().forEach(each -> runs.add(each.run()));
+        schedules.all().forEach(each -> runs.add(each.run()));
         releases.releaseLater(runs);
-        return prepared.count() + purge(releases);
+        return prepared.count() + schedules.count() + purge(releases);
     }
 
     /** Moves the messages to another queue of the group. One whose id is in use there stays here. */
     public void moveTo(QueueDeferrals other) {
         ScheduledMessages staying = new ScheduledMessages();
         scheduled.forEachInOrder(run -> {
-            if (!other.scheduled.add(run, run.readyMs(), context.nowMs())) {
+            if (other.schedules.find(DeferredRuns.hashIn(run)) != null || !other.scheduled.add(run, run.readyMs(), context.nowMs())) {
                 staying.add(run, run.readyMs(), context.nowMs());
             }
         });
         scheduled = staying;
+        for (RepeatingSchedule each : List.copyOf(schedules.all())) {
+            if (other.schedules.find(each.hash()) == null && !other.scheduled.has(each.hash())) {
+                other.schedules.adopt(each);
+                schedules.remove(each.hash());
+            }
+        }
         for (Prepared each : List.copyOf(prepared.all())) {
             if (other.prepared.add(each)) {
                 prepared.remove(DeferredRuns.hashIn(each.run()));
@@ -169,12 +255,14 @@ public final class QueueDeferrals {
     public void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor) {
         scheduled.forEachRun(wanted, visitor);
         prepared.all().forEach(each -> visitor.accept(each.run()));
+        schedules.all().forEach(each -> visitor.accept(each.run()));
     }
 
     /** Replaces runs by others with the same message, after that has moved in the log. */
     public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
         scheduled.rewrite(wanted, rewriter);
         prepared.rewrite(wantedRun, rewriter);
+        schedules.rewrite(wantedRun, rewriter);
     }
 
     public void verify() {
@@ -189,6 +277,10 @@ public final class QueueDeferrals {
         due.write(out);
         scheduled.write(out);
         prepared.write(out);
+        if (out.has(FormatFeature.SCHEDULES)) {
+            replacements.write(out);
+            schedules.write(out);
+        }
     }
 
     /** Reads the state, and acquires its messages. */
@@ -198,6 +290,10 @@ public final class QueueDeferrals {
         read.due.read(in);
         read.scheduled = ScheduledMessages.read(in);
         read.prepared = PreparedMessages.read(in);
+        if (in.has(FormatFeature.SCHEDULES)) {
+            read.replacements.read(in);
+            read.schedules.read(in);
+        }
         read.forEachRun(chunk -> true, context.ledger()::acquire);
         return read;
     }

@@ -93,9 +93,13 @@ public final class ScheduledMessages {
         }
     }
 
+    public boolean has(long hash) {
+        return positionOf(hash) != 0;
+    }
+
     /** Adds the message, and returns true, unless one with its id waits. A due time in the past means now. */
     boolean add(Run run, long dueMs, long nowMs) {
-        if (positionOf(DeferredRuns.hashIn(run)) != 0) {
+        if (has(DeferredRuns.hashIn(run))) {
             return false;
         }
         index(waiting.add(run.withTimes(Math.max(dueMs, nowMs), Run.NEVER)));
