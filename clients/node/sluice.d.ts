@@ -249,6 +249,31 @@ export interface DeferOptions extends Omit<PublishOptions, "mandatory"> {
 /** A delay, or a time by the server's clock: a Date or milliseconds since 1970. A past time means at once. */
 export type ScheduleOptions = DeferOptions & ({ afterMs: number; at?: never } | { at: Date | number; afterMs?: never });
 
+/** An interval of at least a second, or five fields of cron in a time zone such as `Europe/Berlin` (UTC if not given). */
+export type RepeatOptions = DeferOptions & {
+  id: string;
+  /** No occurrence is due before this time, and an interval counts from it. */
+  start?: Date | number;
+} & ({ everyMs: number; cron?: never; zone?: never } | { cron: string; zone?: string; everyMs?: never });
+
+/** `stored` is rare: the first confirm was lost, and the server no longer knows whether anything was replaced. */
+export type ReplaceOutcome = "scheduled" | "replaced" | "stored";
+
+/** A repeating schedule, with the message that it sends. */
+export interface Schedule extends Omit<DeferredMessage, "dueMs" | "owner" | "checkCount" | "parked"> {
+  readonly everyMs?: number;
+  readonly cron?: string;
+  readonly zone?: string;
+  readonly startMs?: number;
+  readonly paused: boolean;
+  /** When the next occurrence is due. It is in the past while that is late, and missing while the schedule is paused. */
+  readonly dueMs?: number;
+  readonly lastDueMs?: number;
+  readonly occurrenceCount: number;
+  /** How many due times passed while an earlier occurrence was late. */
+  readonly skippedCount: number;
+}
+
 export interface PrepareOptions extends DeferOptions {
   /** Names the checkers that decide the message if this program does not. */
   owner: string;
@@ -304,6 +329,20 @@ export interface Client {
   publish(queue: string, body: Body, options?: PublishOptions): Promise<number>;
   /** Publishes a message that enters its queue later, unless it is cancelled. Gives its id once it is on disk. */
   schedule(queue: string, body: Body, options: ScheduleOptions): Promise<string>;
+  /** Schedules a message in place of the one that waits under its id, if there is one, in one step. */
+  replace(queue: string, body: Body, options: ScheduleOptions & { id: string }): Promise<ReplaceOutcome>;
+  /**
+   * Stores a schedule that sends the message at each due time, until `cancel`. It replaces one with that id, and keeps
+   * its next due time if the repetition is the same.
+   */
+  repeat(queue: string, body: Body, options: RepeatOptions): Promise<ReplaceOutcome>;
+  /** Lets a scheduled message enter its queue now, or a repeating schedule send one more occurrence. */
+  makeDue(queue: string, id: string): Promise<"made-due" | "too-late" | "cancelled" | "unknown">;
+  pauseSchedule(queue: string, id: string): Promise<"paused" | "unknown">;
+  /** Continues a schedule with its next due time from now on. */
+  resumeSchedule(queue: string, id: string): Promise<"resumed" | "unknown">;
+  /** Lists repeating schedules, oldest first. Needs the permission to consume the queue. */
+  listSchedules(queue: string, options?: ListOptions): Promise<{ schedules: Schedule[]; next: string }>;
   /** Publishes a message that enters its queue only when it is committed. Gives its id once it is on disk. */
   prepare(queue: string, body: Body, options: PrepareOptions): Promise<string>;
   /**

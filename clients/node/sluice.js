@@ -28,6 +28,9 @@ const PARTITIONS = 1 << 24;
 const HOLDS = 1 << 26;
 /** Feature bit of servers that know scheduled and prepared messages. */
 const DEFERRED_MESSAGES = 1 << 29;
+/** Feature bit of servers that replace scheduled messages, and repeat schedules. */
+const SCHEDULES = 1 << 23;
+const SCHEDULE_OPS = ["replace", "repeat", "makeDue", "pauseSchedule", "resumeSchedule", "listSchedules"];
 /** How often a checker asks for overdue messages while there are none. */
 const CHECK_POLL_MS = 2_000;
 /** How long one `held` counts. The server repeats it each second. */
@@ -121,6 +124,7 @@ const DEFER_OPTIONS = {
   partition: whole(0, 2 ** 15 - 1),
 };
 const SCHEDULE_OPTIONS = { ...DEFER_OPTIONS, afterMs: duration, at: dueTime };
+const REPEAT_OPTIONS = { ...DEFER_OPTIONS, everyMs: duration, cron: deferralName, zone: deferralName, start: dueTime };
 const PREPARE_OPTIONS = { ...DEFER_OPTIONS, owner: deferralName, checkAfterMs: duration };
 const LIST_OPTIONS = { after: text, maxMessages: whole(1, MAX_LISTED) };
 const SOURCE_OPTIONS = {
@@ -273,7 +277,8 @@ class Client {
         fields,
         timeoutMs,
         order: ++this.lastOrder,
-        resolve: (sequence) => (cancel(), resolve(item.router?.wasDivided ? item.number : sequence)),
+        resolve: (sequence, outcome) =>
+          (cancel(), resolve(outcome ?? (item.router?.wasDivided ? item.number : sequence))),
         reject: (error) => (cancel(), reject(error)),
       };
       const isRouted = this.forgetProducer && !group.includes("~");
@@ -314,11 +319,38 @@ class Client {
 
   /** Publishes a message that enters its queue later, unless it is cancelled. Fulfilled with its id. */
   async schedule(queue, body, options) {
-    const { at, ...rest } = checked("schedule", options, SCHEDULE_OPTIONS);
-    if ((at === undefined) === (rest.afterMs === undefined)) {
-      throw mistake(TypeError, "schedule needs either afterMs (a delay) or at (a time)");
+    return this.deferrals.publish("schedule", queue, body, Deferrals.timed("schedule", options));
+  }
+
+  /** Schedules a message in place of the one that waits under its id. Fulfilled with the outcome. */
+  async replace(queue, body, options) {
+    return this.deferrals.put("replace", queue, body, Deferrals.timed("replace", options));
+  }
+
+  /** Stores or replaces a schedule that sends the message at each due time. Fulfilled with the outcome. */
+  async repeat(queue, body, options) {
+    const { start, ...rest } = checked("repeat", options, REPEAT_OPTIONS);
+    if ((rest.everyMs === undefined) === (rest.cron === undefined)) {
+      throw mistake(TypeError, "repeat needs either everyMs (an interval) or cron (an expression)");
     }
-    return this.deferrals.publish("schedule", queue, body, { ...rest, atMs: at });
+    return this.deferrals.put("repeat", queue, body, { ...rest, startMs: start });
+  }
+
+  async makeDue(queue, id) {
+    return this.deferrals.decide("makeDue", queue, id);
+  }
+
+  async pauseSchedule(queue, id) {
+    return this.deferrals.decide("pauseSchedule", queue, id);
+  }
+
+  async resumeSchedule(queue, id) {
+    return this.deferrals.decide("resumeSchedule", queue, id);
+  }
+
+  async listSchedules(queue, options) {
+    const { messages, next } = await this.deferrals.list("listSchedules", queue, options, Schedule);
+    return { schedules: messages, next };
   }
 
   /** Publishes a message that enters its queue only when it is committed. Fulfilled with its id. */
@@ -851,7 +883,7 @@ class Client {
     const error = message.code && errorOf(message);
     switch (message.op) {
       case "confirm":
-        return producer?.confirmed(Number(number));
+        return producer?.confirmed(Number(number), message.outcome);
       case "reject":
         return producer?.rejected(Number(number), error, this.retryThrottled ? undefined : message.overRate);
       case "producerOpened":
@@ -1204,23 +1236,43 @@ class Deferrals {
     this.client = client;
   }
 
-  requireSupport() {
+  static timed(op, options) {
+    const { at, ...rest } = checked(op, options, SCHEDULE_OPTIONS);
+    if ((at === undefined) === (rest.afterMs === undefined)) {
+      throw mistake(TypeError, `${op} needs either afterMs (a delay) or at (a time)`);
+    }
+    return { ...rest, atMs: at };
+  }
+
+  requireSupport(op) {
     if (!(this.client.features & DEFERRED_MESSAGES)) {
       throw unsupported("scheduled and prepared messages");
+    } else if (SCHEDULE_OPS.includes(op) && !(this.client.features & SCHEDULES)) {
+      throw unsupported("replaced and repeating schedules");
     }
   }
 
-  async publish(op, queue, body, { id = randomId(), timeoutMs, ...options }) {
-    const fields = { op, queue: queueName("queue", queue), messageId: id, ...this.client.encode(body, options) };
-    this.requireSupport();
-    await this.client.enqueue(fields.queue.split("/")[0], fields, timeoutMs);
+  async publish(op, queue, body, { id = randomId(), ...options }) {
+    await this.send(op, queue, body, { id, ...options });
     return id;
+  }
+
+  /** A confirm that the server has repeated may lack the outcome. */
+  async put(op, queue, body, options) {
+    const outcome = await this.send(op, queue, body, { ...options, id: deferralName("id", options.id) });
+    return typeof outcome === "string" ? outcome : "stored";
+  }
+
+  send(op, queue, body, { id, timeoutMs, ...options }) {
+    const fields = { op, queue: queueName("queue", queue), messageId: id, ...this.client.encode(body, options) };
+    this.requireSupport(op);
+    return this.client.enqueue(fields.queue.split("/")[0], fields, timeoutMs);
   }
 
   /** Repeats the request until it has a response, or until the client ends. Returns null once it is not wanted. */
   async ask(request, isWanted = () => true) {
     const { pulls } = this.client;
-    this.requireSupport();
+    this.requireSupport(request.op);
     return pulls.retry(() => (isWanted() ? pulls.ask(request) : null), Infinity);
   }
 
@@ -1234,10 +1286,10 @@ class Deferrals {
     return (await response.finally(() => settling.delete(response))).outcome;
   }
 
-  async list(op, queue, options) {
+  async list(op, queue, options, Item = DeferredMessage) {
     const request = { op, queue: queueName("queue", queue), ...checked(op, options, LIST_OPTIONS) };
     const { messages, next } = await this.ask(request);
-    return { messages: messages.map((fields) => new DeferredMessage(fields)), next };
+    return { messages: messages.map((fields) => new Item(fields)), next };
   }
 }
 
@@ -1716,12 +1768,13 @@ class Producer {
     return items;
   }
 
-  confirmed(sequence) {
+  /** @param outcome of a message that replaces another one, or repeats */
+  confirmed(sequence, outcome) {
     this.failures = 0;
     this.window = Math.min(2 * this.window, this.client.maxInFlight);
     for (const item of this.take([sequence])) {
       this.client.closeProgressMs = item.order <= this.client.closeOrder ? this.sinceMs : this.client.closeProgressMs;
-      item.resolve(sequence);
+      item.resolve(sequence, outcome);
     }
     this.client.progress();
   }
@@ -1740,7 +1793,7 @@ class Producer {
     }
     for (const item of this.take([sequence])) {
       // A transaction that failed would count a failure for each message that it acks.
-      const isMessage = ["publish", "schedule", "prepare"].includes(item.fields.op);
+      const isMessage = ["publish", "schedule", "prepare", "replace", "repeat"].includes(item.fields.op);
       const fails = isMessage && [item.fields.overRate, overRate].includes("reject");
       if (error.code === "THROTTLED" && !fails) {
         this.throttled(item, error);
@@ -2452,6 +2505,15 @@ class DeferredMessage {
 
   json() {
     return this.#content.json();
+  }
+}
+
+/** A repeating schedule, with the message that it sends. */
+class Schedule extends DeferredMessage {
+  constructor(fields) {
+    super(fields);
+    const { everyMs, cron, zone, startMs, paused, lastDueMs, occurrenceCount, skippedCount } = fields;
+    Object.assign(this, { everyMs, cron, zone, startMs, paused, lastDueMs, occurrenceCount, skippedCount });
   }
 }
 

@@ -55,6 +55,8 @@ __all__ = [
     "Messages",
     "ReceivedMessage",
     "Reply",
+    "Schedule",
+    "SchedulePage",
     "SluiceError",
     "WrongValue",
     "connect",
@@ -122,6 +124,9 @@ _USUAL_REQUEST_S = _Usual(5)
 _HOLDS = 1 << 26
 # Feature bit of servers that know scheduled and prepared messages.
 _DEFERRED_MESSAGES = 1 << 29
+# Feature bit of servers that replace scheduled messages, and repeat schedules.
+_SCHEDULES = 1 << 23
+_SCHEDULE_OPS = ("replace", "repeat", "makeDue", "pauseSchedule", "resumeSchedule", "listSchedules")
 # How often a checker asks for overdue messages while there are none.
 _CHECK_POLL_S = 2
 # 1 January 2001. An earlier due time was most likely given in seconds, and would be due at once.
@@ -523,10 +528,73 @@ class Client:
         :param partition: the one that the message enters. If not given, its key decides
         :param options: those of ``publish``, except ``mandatory``
         """
-        if (after_ms is None) == (at is None):
-            raise TypeError("schedule needs either after_ms (a delay) or at (a time)")
-        when = {"afterMs": _whole("after_ms", after_ms, 0, MAX_DURATION_MS)} if at is None else {"atMs": _due_ms(at)}
-        return await self._deferrals.publish({"op": "schedule", **when}, queue, body, id, partition, options)
+        return await self._deferrals.publish(_timed("schedule", after_ms, at), queue, body, id, partition, options)
+
+    async def replace(
+        self,
+        queue: str,
+        body: Any,
+        *,
+        id: str,
+        after_ms: int | None = None,
+        at: datetime | int | None = None,
+        partition: int | None = None,
+        **options: Any,
+    ) -> Literal["scheduled", "replaced", "stored"]:
+        """Schedules a message in place of the one that waits under the id, in one step. Otherwise as ``schedule``.
+
+        "stored" is rare: the first confirm was lost, and the server no longer knows whether anything was replaced.
+        """
+        return await self._deferrals.put(_timed("replace", after_ms, at), queue, body, id, partition, options)
+
+    async def repeat(
+        self,
+        queue: str,
+        body: Any,
+        *,
+        id: str,
+        every_ms: int | None = None,
+        cron: str | None = None,
+        zone: str | None = None,
+        start: datetime | int | None = None,
+        partition: int | None = None,
+        **options: Any,
+    ) -> Literal["scheduled", "replaced", "stored"]:
+        """Stores a schedule that sends the message at each due time, until ``cancel``.
+
+        It replaces a schedule with that id, and keeps its next due time if the repetition is the same.
+
+        :param cron: instead of ``every_ms``: five fields, such as "30 9 * * MON-FRI"
+        :param zone: the time zone of ``cron``, such as "Europe/Berlin"; UTC if not given
+        :param start: no occurrence is due before this time, and an interval counts from it
+        """
+        if (every_ms is None) == (cron is None):
+            raise TypeError("repeat needs either every_ms (an interval) or cron (an expression)")
+        request = {
+            "op": "repeat",
+            "everyMs": _optional_whole("every_ms", every_ms, 0, MAX_DURATION_MS),
+            "cron": None if cron is None else _deferral_name("cron", cron),
+            "zone": None if zone is None else _deferral_name("zone", zone),
+            "startMs": None if start is None else _due_ms(start, "start"),
+        }
+        return await self._deferrals.put(request, queue, body, id, partition, options)
+
+    async def make_due(self, queue: str, id: str) -> Literal["made-due", "too-late", "cancelled", "unknown"]:
+        """Lets a scheduled message enter its queue now, or a repeating schedule send one more occurrence."""
+        return await self._deferrals.decide("makeDue", queue, id)
+
+    async def pause_schedule(self, queue: str, id: str) -> Literal["paused", "unknown"]:
+        """Stops the occurrences of a repeating schedule."""
+        return await self._deferrals.decide("pauseSchedule", queue, id)
+
+    async def resume_schedule(self, queue: str, id: str) -> Literal["resumed", "unknown"]:
+        """Continues a schedule with its next due time from now on."""
+        return await self._deferrals.decide("resumeSchedule", queue, id)
+
+    async def list_schedules(self, queue: str, *, after: str = "", max_messages: int = 100) -> SchedulePage:
+        """As ``list_scheduled``, for repeating schedules, oldest first."""
+        page = await self._deferrals.fields_of_page("listSchedules", queue, after, max_messages)
+        return SchedulePage([Schedule(each) for each in page["messages"]], page["next"])
 
     async def prepare(
         self,
@@ -1218,7 +1286,7 @@ class Client:
         if request == "subscribe":
             consumer = self._consumers.get(int(name))
         if op == "confirm" and producer:
-            producer.confirmed(int(number))
+            producer.confirmed(int(number), message.get("outcome"))
         elif op == "reject" and producer:
             producer.rejected(int(number), error, message.get("overRate") == "reject" and not self._retry_throttled)
         elif op == "producerOpened" and producer:
@@ -1576,23 +1644,33 @@ class _Deferrals:
         self.client = client
         self.checking: set[asyncio.Task] = set()
 
-    def require_support(self) -> None:
+    def require_support(self, op: str) -> None:
         if not self.client._features & _DEFERRED_MESSAGES:
             raise _unsupported("scheduled and prepared messages")
+        if op in _SCHEDULE_OPS and not self.client._features & _SCHEDULES:
+            raise _unsupported("replaced and repeating schedules")
 
     async def publish(self, request: dict, queue: str, body: Any, id: object, partition: object, options: dict) -> str:
         message_id = secrets.token_hex(16) if id is None else _deferral_name("id", id)
+        await self.send(request, queue, body, message_id, partition, options)
+        return message_id
+
+    async def put(self, request: dict, queue: str, body: Any, id: object, partition: object, options: dict) -> Any:
+        """A confirm that the server has repeated may lack the outcome."""
+        outcome = await self.send(request, queue, body, _deferral_name("id", id), partition, options)
+        return outcome if isinstance(outcome, str) else "stored"
+
+    async def send(self, request: dict, queue: str, body: Any, message_id: str, partition: Any, options: dict) -> Any:
         request = {**request, "messageId": message_id, "partition": _optional_whole("partition", partition, 0, 32_767)}
         group, fields, timeout_ms = self.client._encode(queue, body, **options)
         if "mandatory" in fields:
             raise TypeError(f"{request['op']} takes no mandatory: the message is routed only when it enters its queue")
-        self.require_support()
-        await self.client._produce(group, {**fields, **request}, timeout_ms)
-        return message_id
+        self.require_support(request["op"])
+        return await self.client._produce(group, {**fields, **request}, timeout_ms)
 
     async def ask(self, request: dict, is_wanted: Callable[[], bool] = lambda: True) -> dict:
         """Repeats the request until it has a response, or the client ends. Returns {} once it is not wanted."""
-        self.require_support()
+        self.require_support(request["op"])
         failures = 0
         while is_wanted():
             try:
@@ -1614,9 +1692,12 @@ class _Deferrals:
         task.add_done_callback(self.client._pulls.settling.discard)
         return (await task)["outcome"]
 
-    async def page(self, op: str, queue: str, after: str, max_messages: int) -> DeferredPage:
+    async def fields_of_page(self, op: str, queue: str, after: str, max_messages: int) -> dict:
         request = {"op": op, "queue": _address(queue), "after": _text("after", after, MAX_ID_BYTES)}
-        page = await self.ask({**request, "maxMessages": _whole("max_messages", max_messages, 1, MAX_LISTED)})
+        return await self.ask({**request, "maxMessages": _whole("max_messages", max_messages, 1, MAX_LISTED)})
+
+    async def page(self, op: str, queue: str, after: str, max_messages: int) -> DeferredPage:
+        page = await self.fields_of_page(op, queue, after, max_messages)
         return DeferredPage([DeferredMessage(each) for each in page["messages"]], page["next"])
 
     def end(self) -> None:
@@ -2086,13 +2167,14 @@ class _Producer:
         self.since_s = time.monotonic()
         return items
 
-    def confirmed(self, sequence):
+    def confirmed(self, sequence: int, outcome: str | None = None) -> None:
+        """:param outcome: of a message that replaces another one, or repeats"""
         self.failures = 0
         self.window = min(2 * self.window, self.client._max_in_flight)
         for item in self.take([sequence]):
             if item.order <= (self.client._close_order or 0):
                 self.client._close_progress_s = self.since_s
-            _finish(item.done, item.number if item.router and item.router.was_divided else sequence)
+            _finish(item.done, outcome or (item.number if item.router and item.router.was_divided else sequence))
         self.client._progress_soon()
 
     def rejected(self, sequence, error, tenant_rejects):
@@ -2971,6 +3053,41 @@ class DeferredPage:
     next: str
 
 
+class Schedule:
+    """A repeating schedule, with the message that it sends."""
+
+    def __init__(self, fields: dict) -> None:
+        self.queue: str = fields["queue"]
+        self.id: str = fields["messageId"]
+        self.key: str | None = fields.get("key")
+        self.headers: dict[str, str] = fields.get("headers", {})
+        self.every_ms: int | None = fields.get("everyMs")
+        self.cron: str | None = fields.get("cron")
+        self.zone: str | None = fields.get("zone")
+        self.start_ms: int | None = fields.get("startMs")
+        self.stored_ms: int = fields["storedMs"]
+        self.paused: bool = fields["paused"]
+        # When the next occurrence is due. It is in the past while that is late, and None while the schedule is paused.
+        self.due_ms: int | None = fields.get("dueMs")
+        self.last_due_ms: int | None = fields.get("lastDueMs")
+        self.occurrence_count: int = fields["occurrenceCount"]
+        # How many due times passed while an earlier occurrence was late.
+        self.skipped_count: int = fields["skippedCount"]
+        self._fields = fields
+
+    text = Message.text
+    body = Message.body
+    json = Message.json
+
+
+@dataclasses.dataclass(frozen=True)
+class SchedulePage:
+    """As ``DeferredPage``, for repeating schedules."""
+
+    schedules: list[Schedule]
+    next: str
+
+
 def connect_blocking(url: str | Sequence[str] = "ws://127.0.0.1:7611/ws", **options: Any) -> BlockingClient:
     """As ``connect``, for code without asyncio. Callbacks run on the client's thread, and must not block."""
     thread = _LoopThread()
@@ -3023,6 +3140,24 @@ class BlockingClient:
 
     def schedule(self, queue: str, body: Any, **options: Any) -> str:
         return self._thread.call(lambda: self._client.schedule(queue, body, **options))
+
+    def replace(self, queue: str, body: Any, **options: Any) -> str:
+        return self._thread.call(lambda: self._client.replace(queue, body, **options))
+
+    def repeat(self, queue: str, body: Any, **options: Any) -> str:
+        return self._thread.call(lambda: self._client.repeat(queue, body, **options))
+
+    def make_due(self, queue: str, id: str) -> str:
+        return self._thread.call(lambda: self._client.make_due(queue, id))
+
+    def pause_schedule(self, queue: str, id: str) -> str:
+        return self._thread.call(lambda: self._client.pause_schedule(queue, id))
+
+    def resume_schedule(self, queue: str, id: str) -> str:
+        return self._thread.call(lambda: self._client.resume_schedule(queue, id))
+
+    def list_schedules(self, queue: str, **options: Any) -> SchedulePage:
+        return self._thread.call(lambda: self._client.list_schedules(queue, **options))
 
     def prepare(self, queue: str, body: Any, **options: Any) -> str:
         return self._thread.call(lambda: self._client.prepare(queue, body, **options))
@@ -3409,6 +3544,14 @@ def _group(queue: str) -> str:
     return group
 
 
+def _timed(op: str, after_ms: int | None, at: datetime | int | None) -> dict:
+    """The request for a message that is due once."""
+    if (after_ms is None) == (at is None):
+        raise TypeError(f"{op} needs either after_ms (a delay) or at (a time)")
+    when = {"afterMs": _whole("after_ms", after_ms, 0, MAX_DURATION_MS)} if at is None else {"atMs": _due_ms(at)}
+    return {"op": op, **when}
+
+
 def _deferral_name(name: str, value: object) -> str:
     """The id or the owner of a scheduled or prepared message."""
     text = _text(name, value, MAX_ID_BYTES)
@@ -3417,13 +3560,13 @@ def _deferral_name(name: str, value: object) -> str:
     return text
 
 
-def _due_ms(at: object) -> int:
+def _due_ms(at: object, name: str = "at") -> int:
     if isinstance(at, datetime):
         if at.utcoffset() is None:
-            raise WrongValue("at has no time zone: use datetime.now(timezone.utc), or call astimezone()")
+            raise WrongValue(f"{name} has no time zone: use datetime.now(timezone.utc), or call astimezone()")
         at = math.ceil(at.timestamp() * 1000)
     takes = "a datetime, or milliseconds (not seconds) since 1970, from the year 2001 on"
-    return math.ceil(_number("at", at, _EARLIEST_DUE_MS, 2**53, takes))
+    return math.ceil(_number(name, at, _EARLIEST_DUE_MS, 2**53, takes))
 
 
 def _place(start: object) -> str:

@@ -18,6 +18,22 @@ assert.deepEqual(texts(await take(client, "g/work", 1)), ["due"]);
 assert.equal(await client.cancel("g/work", due), "too-late");
 assert.equal(await client.cancel("g/work", "none"), "unknown");
 
+// Of replacements that are sent together, the last one stays.
+const versions = [1, 2, 3].map((n) => client.replace("g/work", `v${n}`, { ...HOUR, id: "moved" }));
+assert.deepEqual(await Promise.all(versions), ["scheduled", "replaced", "replaced"]);
+assert.equal(await client.makeDue("g/work", "moved"), "made-due");
+assert.deepEqual(texts(await take(client, "g/work", 1)), ["v3"]);
+
+// A schedule is listed, paused and cancelled.
+const DAILY = { id: "daily", cron: "30 9 * * *", zone: "Asia/Kolkata", start: new Date("2099-01-01T00:00Z") };
+await assert.rejects(client.repeat("g/work", "", { ...DAILY, zone: "Mars" }), /no time zone 'Mars'/);
+assert.equal(await client.repeat("g/work", "report", DAILY), "scheduled");
+const [daily] = (await client.listSchedules("g/work")).schedules;
+assert.deepEqual([daily.id, daily.text, daily.dueMs], ["daily", "report", Date.parse("2099-01-01T04:00Z")]);
+assert.equal(await client.pauseSchedule("g/work", "daily"), "paused");
+assert.equal(await client.resumeSchedule("g/work", "daily"), "resumed");
+assert.equal(await client.cancel("g/work", "daily"), "cancelled");
+
 // They wait in the home group, and then reach the partition of their key.
 for (const key of "abcdef") {
   await client.publish("g/split", "", { key });

@@ -44,6 +44,21 @@ async def cancelling(client):
     assert await client.cancel("g/work", "none") == "unknown"
 
 
+async def replacing_and_repeating(client):
+    versions = [client.replace("g/work", f"v{n}", id="moved", after_ms=HOUR_MS) for n in (1, 2, 3)]
+    assert await asyncio.gather(*versions) == ["scheduled", "replaced", "replaced"]
+    assert await client.make_due("g/work", "moved") == "made-due"
+    assert (await take(client, "g/work", 1))[0].text == "v3"
+    start = datetime(2099, 1, 1, tzinfo=timezone.utc)
+    await refused(client.repeat("g/work", "", id="daily", cron="30 9 * *"), "it has 4 fields")
+    assert await client.repeat("g/work", "report", id="daily", every_ms=HOUR_MS, start=start) == "scheduled"
+    [daily] = (await client.list_schedules("g/work")).schedules
+    assert (daily.id, daily.text, daily.due_ms) == ("daily", "report", start.timestamp() * 1000)
+    assert await client.pause_schedule("g/work", "daily") == "paused"
+    assert await client.resume_schedule("g/work", "daily") == "resumed"
+    assert await client.cancel("g/work", "daily") == "cancelled"
+
+
 async def partitions(client):
     for key in "abcdef":
         await client.publish("g/split", "", key=key)
@@ -116,6 +131,7 @@ async def main():
     errors = []
     async with await sluice.connect(URL, on_error=errors.append) as client:
         await cancelling(client)
+        await replacing_and_repeating(client)
         await partitions(client)
         await lost_responses(client)
         await checking(client, errors)

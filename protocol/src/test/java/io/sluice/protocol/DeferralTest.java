@@ -1,5 +1,7 @@
 package io.sluice.protocol;
 
+import java.util.List;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
@@ -63,5 +65,38 @@ class DeferralTest {
             }
         }
         assertThat(refused).isBetween(10_000, 19_000);
+    }
+
+    @Test
+    void anOccurrenceHasTheMessageAndTwoMoreHeaders() {
+        var section = new ScheduleSection(new Repetition(0, "0 9 * * *", "Europe/Berlin", 0));
+        Deferral deferral = Deferral.afterDelay("ä".repeat(127), 0);
+        for (Message message : List.of(Message.of("x"), MESSAGE.withHeaders(Map.of("a", "b")))) {
+            ByteBuffer plain = MessageWriter.toBuffer(message);
+            ByteBuffer stored = section.attachTo(plain, deferral);
+            assertThat(problem(stored, true)).isNull();
+            assertThat(problem(stored, false)).contains("needs a plain publish");
+            assertThat(ScheduleSection.of(stored, 0)).isEqualTo(section);
+            assertThat(ScheduleSection.released(stored, 1_800_000_000_123L))
+                    .isEqualTo(MessageWriter.toBuffer(message.withHeader("sluice-schedule", deferral.id())
+                            .withHeader("sluice-due-time", "2027-01-15T08:00:00.123Z")));
+            assertThat(ScheduleSection.released(ScheduleSection.ONCE.attachTo(plain, deferral), 1)).isEqualTo(plain);
+        }
+    }
+
+    @Test
+    void aDamagedScheduleIsRefusedOrGivesAValidOccurrence() {
+        Random random = new Random(2);
+        var section = new ScheduleSection(new Repetition(0, "0 9 * * *", "UTC", 0));
+        for (int i = 0; i < 20_000; i++) {
+            ByteBuffer message = section.attachTo(MessageWriter.toBuffer(MESSAGE), Deferral.afterDelay("a", 0));
+            message.put(random.nextInt(message.limit()), (byte) random.nextInt());
+            if (problem(message, true) == null) {
+                assertThat(problem(ScheduleSection.released(message, 1), false)).isNull();
+            }
+        }
+        Message taken = Message.of("x").withHeader(Repetition.DUE_HEADER, "now");
+        assertThat(problem(section.attachTo(MessageWriter.toBuffer(taken), Deferral.afterDelay("a", 0)), true))
+                .contains("remove them from the message");
     }
 }

@@ -1582,11 +1582,118 @@ paths:
     post:
       operationId: cancelScheduled
       x-permission: tenant
-      summary: Drop a scheduled message before it is due; needs format version 6
+      summary: Drop a scheduled message before it is due, or a repeating schedule; needs format version 6
       description: >-
         An API key must be allowed to publish to the queue, or to manage it. The first decision wins, and repeating it
         responds with 200 too. The status is 409 if the message was already due, and 404 if no message waits
         under the id and no outcome is remembered. After 503 the outcome is unknown, so repeat the request.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeferredChoice"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredDecided"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/scheduled/make-due:
+    post:
+      operationId: makeDue
+      x-permission: tenant
+      summary: Let a scheduled message enter its queue now; needs format version 7
+      description: >-
+        An API key must be allowed to publish to the queue, or to manage it. A repeating schedule sends one more
+        occurrence. The status is 409 if the message was already due or cancelled, and 404 if the id is unknown.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeferredChoice"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredDecided"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/schedules:
+    get:
+      operationId: listSchedules
+      x-permission: consume
+      summary: List the repeating schedules of a queue, oldest first, a page at a time; needs format version 7
+      description: The rules of `…/scheduled` apply.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DeferredLimit"
+        - $ref: "#/components/parameters/AfterDeferred"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredPage"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: putSchedule
+      x-permission: tenant
+      summary: Store or replace a repeating schedule; needs format version 7
+      description: >-
+        An API key must be allowed to publish to the queue, or to manage it. A replaced schedule stays paused, and
+        keeps its next due time if the repetition is the same. `…/scheduled/cancel` deletes a schedule.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ScheduleRequest"
+      responses:
+        "200":
+          $ref: "#/components/responses/ScheduleStored"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/schedules/pause:
+    post:
+      operationId: pauseSchedule
+      x-permission: tenant
+      summary: Stop the occurrences of a repeating schedule; needs format version 7
+      description: >-
+        An API key must be allowed to publish to the queue, or to manage it. The status is 404 for an unknown id.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeferredChoice"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredDecided"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/schedules/resume:
+    post:
+      operationId: resumeSchedule
+      x-permission: tenant
+      summary: Continue a repeating schedule with its next due time from now on; needs format version 7
+      description: >-
+        An API key must be allowed to publish to the queue, or to manage it. The status is 404 for an unknown id.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
@@ -3817,6 +3924,15 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/DeferredPage"
+    ScheduleStored:
+      description: The schedule is stored. A dry run says what would change.
+      content:
+        application/json:
+          schema:
+            title: ScheduleAnswer
+            oneOf:
+              - $ref: "#/components/schemas/ScheduleStored"
+              - $ref: "#/components/schemas/Preview"
     DeferredDecided:
       description: The message has the requested outcome.
       content:
@@ -6921,6 +7037,11 @@ components:
           type: integer
           format: int64
           description: Scheduled messages that are not due. They are not part of `depth` or `bytes`. Absent if none.
+        schedules:
+          readOnly: true
+          type: integer
+          format: int64
+          description: Repeating schedules. Absent if none.
         prepared:
           readOnly: true
           type: integer
@@ -7355,6 +7476,7 @@ components:
         - prepared-parked
         - retention-held
         - acked-evicted
+        - occurrences-skipped
         - work-paused
         - setting-ignored
         - dead-letters-refused
@@ -7831,6 +7953,64 @@ components:
           minLength: 1
           maxLength: 255
           description: The id that the publisher gave to the message. It has at most 255 bytes in UTF-8.
+    ScheduleRequest:
+      type: object
+      additionalProperties: false
+      required: [id]
+      properties:
+        id:
+          type: string
+          minLength: 1
+          maxLength: 255
+        everyMs:
+          type: integer
+          format: int64
+          description: The interval of a repeating schedule, at least 1,000.
+        cron:
+          type: string
+          description: Instead of `everyMs`; minute, hour, day, month and weekday, such as `30 9 * * MON-FRI`.
+        zone:
+          type: string
+          description: The time zone of `cron`, such as `Europe/Berlin`. The default is UTC.
+        start:
+          type: string
+          description: No occurrence is due before this time, and an interval counts from it.
+        body:
+          type: string
+          description: The body of each occurrence, at most 64 KiB in UTF-8. The default is empty.
+        key:
+          type: string
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+        ttlMs:
+          type: integer
+          format: int64
+          minimum: 0
+        priority:
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 9
+    ScheduleStored:
+      type: object
+      additionalProperties: true
+      required: [queue, id, created, changes]
+      properties:
+        queue:
+          type: string
+        id:
+          type: string
+        created:
+          type: boolean
+        due:
+          type: string
+          description: When the next occurrence is due, by this node's clock. Absent for a paused schedule.
+        changes:
+          type: array
+          items:
+            $ref: "#/components/schemas/Change"
     DeferredDecided:
       type: object
       additionalProperties: true
@@ -7843,7 +8023,7 @@ components:
           type: string
         outcome:
           type: string
-          x-extensible-enum: [cancelled, committed, rolled-back]
+          x-extensible-enum: [cancelled, committed, rolled-back, made-due, paused, resumed]
     DeferredPage:
       type: object
       additionalProperties: true
@@ -7874,7 +8054,32 @@ components:
           description: Present if the publisher has chosen the partition.
         due:
           type: string
-          description: When a scheduled message enters its queue.
+          description: When a scheduled message enters its queue, or the next occurrence of a schedule is due.
+        everyMs:
+          type: integer
+          format: int64
+          description: The interval of a repeating schedule, at least 1,000.
+        cron:
+          type: string
+          description: Instead of `everyMs`; minute, hour, day, month and weekday, such as `30 9 * * MON-FRI`.
+        zone:
+          type: string
+          description: The time zone of `cron`, such as `Europe/Berlin`. The default is UTC.
+        start:
+          type: string
+          description: No occurrence is due before this time, and an interval counts from it.
+        paused:
+          type: boolean
+        last:
+          type: string
+          description: The due time of a schedule's last occurrence.
+        occurrences:
+          type: integer
+          format: int64
+        skipped:
+          type: integer
+          format: int64
+          description: How many due times passed while an earlier occurrence was late.
         owner:
           type: string
           description: Names the producers that are asked for the outcome of a prepared message.

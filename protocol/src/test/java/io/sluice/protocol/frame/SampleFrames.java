@@ -1,5 +1,8 @@
 package io.sluice.protocol.frame;
 
+import io.sluice.protocol.ScheduleStatus;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.DeadLetter;
@@ -78,6 +81,7 @@ final class SampleFrames {
                                 new BindingSpec(text(), text(), random.nextBoolean(), text(), Map.of(text(), text()))));
             case HEARTBEAT -> new Heartbeat();
             case DECIDE, LIST_DEFERRED, CHECK_PREPARED, DECIDED, DEFERRED_LISTED -> ofDeferral(type);
+            case LIST_SCHEDULES, SCHEDULES_LISTED, SCHEDULED -> ofSchedule(type);
             default -> ofServer(type);
         };
     }
@@ -89,6 +93,17 @@ final class SampleFrames {
             case CHECK_PREPARED -> new CheckPrepared(u31(), u31(), text(), text());
             case DECIDED -> new Decided(u31(), DeferralOutcome.values()[random.nextInt(5)]);
             default -> new DeferredListed(u31(), text(), List.of(deferred(), deferred()));
+        };
+    }
+
+    private Frame ofSchedule(FrameType type) {
+        ByteBuffer message = new ScheduleSection(new Repetition(0, text(), text(), u63()))
+                .attachTo(messages(1), Deferral.afterDelay(text(), 0));
+        var status = new ScheduleStatus(random.nextBoolean(), u63(), u63(), u63(), u63());
+        return switch (type) {
+            case LIST_SCHEDULES -> new ListSchedules(u31(), u31(), text(), text());
+            case SCHEDULED -> new Scheduled(u31(), u63(), random.nextBoolean());
+            default -> new SchedulesListed(u31(), text(), List.of(new SchedulesListed.Item(u63(), status, message)));
         };
     }
 

@@ -42,7 +42,9 @@ abstract class DeferringRig extends DividedQueueRig {
                 Stream.of(messages).mapToInt(ByteBuffer::remaining).sum());
         Stream.of(messages).forEach(all::put);
         PublishCommand numbered = group.next(Routing.to(""), all.flip(), messages.length, 0, false);
-        int flags = MessageFormat.HAS_DEFERRAL | MessageFormat.HAS_KEY;
+        int flags = Stream.of(messages)
+                .mapToInt(each -> MessageFormat.flags(each, 0))
+                .reduce(MessageFormat.HAS_DEFERRAL | MessageFormat.HAS_KEY, (a, b) -> a | b);
         var section = new PublishCommand.Section(queueId, messages.length, all.remaining(), flags);
         return new PublishCommand(numbered.epoch(), numbered.firstSequence(), false, List.of(section), all);
     }

@@ -1,5 +1,8 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import static io.sluice.queuegroups.machine.Harness.GROUP;
 import static io.sluice.queuegroups.machine.Harness.ORIGIN;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
@@ -149,6 +152,7 @@ final class StateHeapTest {
                         10_000,
                         WORK,
                         (t, i) -> t.defer(Deferral.prepared("order-" + i, "shop", 6_000))),
+                kind("repeating schedule", 4_000, WORK, StateHeapTest::repeating),
                 kind("outcome of a decision", 7_000, WORK, StateHeapTest::cancelled));
     }
 
@@ -341,6 +345,12 @@ final class StateHeapTest {
             h.applyUnverified(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
         }
         apply(PRODUCER, new PublishCommand(epoch, sequence++, false, List.of(section), message));
+    }
+
+    private void repeating(int i) {
+        var section = new ScheduleSection(new Repetition(0, "30 9 * * MON-FRI", "Europe/Berlin", 0));
+        ByteBuffer message = section.attachTo(Messages.encode(Harness.plain(1, 1)), Deferral.afterDelay("job-" + i, 0));
+        apply(0, new PutScheduleCommand(QUEUE, message));
     }
 
     private void cancelled(int i) {

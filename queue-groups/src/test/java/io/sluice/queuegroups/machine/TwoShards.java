@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.protocol.ScheduleSection;
+import java.io.ByteArrayOutputStream;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static io.sluice.queuegroups.machine.Harness.only;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -108,16 +110,20 @@ final class TwoShards {
                 (int) MessageRange.messages(head.ranges()),
                 head.refusableCount(),
                 head.subscription(),
-                withoutDeferrals(Messages.read(from.log, head.ranges())));
+                released(from, head));
     }
 
-    private static ByteBuffer withoutDeferrals(ByteBuffer stored) {
-        ByteBuffer copies = ByteBuffer.allocate(stored.remaining());
-        for (int at = 0; at < stored.limit(); at += MessageFormat.sizeBytes(stored, at)) {
-            ByteBuffer message = stored.slice(at, MessageFormat.sizeBytes(stored, at));
-            copies.put(Deferral.isIn(message, 0) ? Deferral.removeFrom(message) : message);
+    private static ByteBuffer released(Harness from, OutboxHead head) {
+        ByteArrayOutputStream copies = new ByteArrayOutputStream();
+        for (int i = 0; i < head.ranges().size(); i++) {
+            ByteBuffer stored = Messages.read(from.log, head.ranges().subList(i, i + 1));
+            for (int at = 0; at < stored.limit(); at += MessageFormat.sizeBytes(stored, at)) {
+                ByteBuffer copy = ScheduleSection.released(
+                        stored.slice(at, MessageFormat.sizeBytes(stored, at)), head.dueTimes().getLong(i));
+                copies.write(copy.array(), copy.arrayOffset(), copy.limit());
+            }
         }
-        return copies.flip();
+        return ByteBuffer.wrap(copies.toByteArray());
     }
 
     /** Returns what the sender logs then. A refusal releases nothing. */

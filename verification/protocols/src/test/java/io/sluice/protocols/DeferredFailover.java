@@ -15,6 +15,7 @@ final class DeferredFailover implements SharedKill.Scenario {
         Account account = shared.newAccountInOtherShard();
         DeferringTenant tenant = new DeferringTenant(account);
         tenant.deferBothKinds();
+        tenant.admin("POST", QUEUE + "/schedules", "{'id':'r','cron':'@yearly','start':'2099-01-01T00:00:00Z'}");
         List<JsonObject> before = tenant.lists();
         Archives archives = new Archives(account.node());
         int shard = SharedKill.SHARD;
@@ -33,7 +34,7 @@ final class DeferredFailover implements SharedKill.Scenario {
         byte[] archive = archives.export(account.name());
         Eventually.gets(() -> archives.get("tenants?limit=1000").encode().contains(copy)
                 || !archives.upload(archive, copy, 201).isEmpty());
-        assertThat(Stream.of("/scheduled", "/prepared")
+        assertThat(Stream.of("/scheduled", "/prepared", "/schedules")
                         .map(list -> Eventually.gets(() -> archives.get("tenants/" + copy + QUEUE + list))))
                 .isEqualTo(before);
 
@@ -43,5 +44,7 @@ final class DeferredFailover implements SharedKill.Scenario {
                         .getString("outcome"))
                 .isEqualTo("cancelled");
         tenant.assertCommitDelivers();
+        tenant.admin("POST", QUEUE + "/scheduled/make-due", "{'id':'r'}");
+        Eventually.gets(() -> tenant.lists().get(2).encode().contains("\"occurrences\":1"));
     }
 }

@@ -432,9 +432,18 @@ class CommandLayoutsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("ofDeferredMessages")
+    @MethodSource({"ofDeferredMessages", "ofSchedules"})
     void theCommandsOfDeferredMessagesReadWhatTheyWrite(Payload payload) throws ReflectiveOperationException {
         eachPayloadReadsWhatItWrites(payload);
+    }
+
+    static Stream<Payload> ofSchedules() {
+        int flags = MessageFormat.HAS_DEFERRAL | MessageFormat.HAS_SCHEDULE;
+        return Stream.of(
+                new PublishCommand(1, 2, false, List.of(new PublishCommand.Section(3, 1, 9, flags)), bytes(9)),
+                new DecideCommand(1, Decision.RESUME, "a", 2),
+                new PutScheduleCommand(1, bytes(9)),
+                new AdvanceSchedulesCommand(1, List.of(new AdvanceSchedulesCommand.Advance(-2, 3, 4, 5))));
     }
 
     static Stream<Payload> ofHeldMessages() {
@@ -505,6 +514,7 @@ class CommandLayoutsTest {
                         ofLockouts(),
                         ofKafkasTransactions(),
                         ofHeldMessages(),
+                        ofSchedules(),
                         ofConsolidation(),
                         ofAddedPartitions(),
                         Stream.<Payload>of(new LimitAbsentSessionsCommand(1, 2)),

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.dispatch;
 
+import it.unimi.dsi.fastutil.longs.LongList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.log.api.LogReader;
@@ -62,7 +63,7 @@ class OutboxReaderTest {
             }
         };
         var head = new OutboxHead(
-                new OutboxId(7, 1, 1, 10), 0, RANGES, RANGES.size(), 0, null, List.of(), Map.of(), 0, "");
+                new OutboxId(7, 1, 1, 10), 0, RANGES, RANGES.size(), 0, null, List.of(), Map.of(), LongList.of(new long[RANGES.size()]), 0, "");
         try (BodyReaders readers = new BodyReaders(1, heavy)) {
             var reader = new StoredMessageReader(new LoggedMessages(memory, tenantId -> null), readers);
             return new OutboxReader(reader, maxBytes, () -> false).read(head).await();

@@ -29,7 +29,7 @@ public final class DeferralRule {
         public final Target queue;
         private final String key;
         private final boolean prepared;
-        private final long dueMs;
+        private long dueMs;
         private boolean stored;
         private int commitCount;
         private String outcome = "";
@@ -106,6 +106,18 @@ public final class DeferralRule {
             Ledger.Entry entry = ledger.entry(message.id());
             // One that a census has listed was due, and must stay accounted for.
             entry.confirmed &= entry.seen;
+        }
+    }
+
+    /** Call it before the request is sent. */
+    public void makingDue(Deferred message) {
+        message.dueMs = 0;
+    }
+
+    /** @param outcome null if the response has none */
+    public void replaced(Deferred message, boolean hadPredecessor, @Nullable String outcome) {
+        if (outcome != null && !outcome.equals(hadPredecessor ? "replaced" : "scheduled")) {
+            throw broken("the replacement by " + message.id() + " has the outcome " + outcome);
         }
     }
 

@@ -33,6 +33,8 @@ final class DeferralRows {
                         dice -> dice.flags("cancelled", 25).put("afterMs", dice.any(0, 20, 200, OUTLASTS_RUN_MS)),
                         overHttp(DeferralRows::defer)),
                 new Row("prepare", 22, Effect.TRAFFIC, dice -> new JsonObject(), overHttp(DeferralRows::defer)),
+                new Row("replace", 6, Effect.TRAFFIC, DeferralRows::outlasting, overHttp(DeferralRows::replace)),
+                new Row("repeat", 6, Effect.TRAFFIC, dice -> outlasting(dice).mergeIn(dice.flags("paused", 50)), overHttp(DeferralRows::repeat)),
                 decision("cancel", 8),
                 decision("commit", 10),
                 decision("rollBack", 6),
@@ -81,6 +83,57 @@ final class DeferralRows {
         judge.deferrals().stored(message);
         return Result.doneIf(
                 !operation.flag("cancelled") || decide(judge, client, operation, "cancel", message, message.queue));
+    }
+
+    private static JsonObject outlasting(Dice dice) {
+        return dice.flags("madeDue", 70).put("afterMs", OUTLASTS_RUN_MS);
+    }
+
+    private static JsonObject named(DeferralRule.Deferred message) {
+        return JsonObject.of("queue", message.queue.toString(), "messageId", message.id());
+    }
+
+    /** The first message is never due, so no reader may see it. */
+    private static Result replace(Judge judge, HttpMessagesClient client, Operation operation) {
+        DeferralRule.Deferred first = judge.deferrals().write(operation);
+        DeferralRule.Deferred second = judge.deferrals().write(operation);
+        JsonObject fields = named(second).put("key", "key" + operation.node()).put("afterMs", OUTLASTS_RUN_MS);
+        for (DeferralRule.Deferred each : List.of(first, second)) {
+            Reply reply = client.post("replace", fields.put("body", each.body));
+            if (!reply.ok()) {
+                return Result.doneIf(false);
+            }
+            judge.deferrals().replaced(each, each.equals(second), reply.json().getString("outcome"));
+        }
+        judge.permissions().used(operation, "publish:" + second.queue);
+        judge.deferrals().stored(second);
+        if (operation.flag("madeDue")) {
+            judge.deferrals().makingDue(second);
+            Reply reply = client.post("makeDue", named(second));
+            if (reply.ok()) {
+                judge.deferrals().decided(second, reply.json().getString("outcome").replace("made-due", "too-late"));
+            }
+        }
+        return Result.doneIf(true);
+    }
+
+    /** The schedule has at most one occurrence in a run, so that it is judged like a single message. */
+    private static Result repeat(Judge judge, HttpMessagesClient client, Operation operation) {
+        DeferralRule.Deferred message = judge.deferrals().write(operation);
+        JsonObject fields = named(message).put("key", "key" + operation.node()).put("body", message.body);
+        if (!client.post("repeat", fields.put("everyMs", OUTLASTS_RUN_MS)).ok()) {
+            return Result.doneIf(false);
+        }
+        judge.permissions().used(operation, "publish:" + message.queue);
+        if (operation.flag("paused")) {
+            client.post("pauseSchedule", named(message));
+            client.post("resumeSchedule", named(message));
+        }
+        if (!operation.flag("madeDue")) {
+            return Result.doneIf(client.post("cancel", named(message)).ok());
+        }
+        judge.deferrals().makingDue(message);
+        return Result.doneIf(client.post("makeDue", named(message)).ok());
     }
 
     private static boolean decide(

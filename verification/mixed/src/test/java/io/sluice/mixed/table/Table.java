@@ -13,13 +13,21 @@ import java.util.stream.Stream;
 /** The one table of operations. To extend it, add a {@link Row} to one of the classes that {@link #Table} names. */
 public final class Table {
     private static final String NO_DEFERRALS =
-            "No operation schedules or prepares a message. DeferredAdminIT covers it.";
+            "The table has its counterpart of /messages. DeferredAdminIT and SchedulesIT cover the route.";
 
     /** The routes of {@code openapi.yaml} that are neither a GET nor in the table, each with its reason. */
     public static final Map<String, String> EXCUSED = Map.of(
             "findRoute",
             "It is a POST for the sake of its body, and changes nothing.",
             "cancelScheduled",
+            NO_DEFERRALS,
+            "makeDue",
+            NO_DEFERRALS,
+            "putSchedule",
+            NO_DEFERRALS,
+            "pauseSchedule",
+            NO_DEFERRALS,
+            "resumeSchedule",
             NO_DEFERRALS,
             "commitPrepared",
             NO_DEFERRALS,
