@@ -62,6 +62,8 @@ class ProtocolDocumentTest {
     void statesTheFlagsAndLimitsOfMessages() {
         assertThat(rows("^ {4}\\[flags (\\d+) +(\\w+)"))
                 .isEqualTo(Map.of(
+                        String.valueOf(MessageFormat.HAS_SCHEDULE),
+                        "schedule",
                         String.valueOf(MessageFormat.HAS_KEY),
                         "key",
                         String.valueOf(MessageFormat.HAS_HEADERS),

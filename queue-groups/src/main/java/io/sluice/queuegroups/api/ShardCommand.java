@@ -153,7 +153,8 @@ public record ShardCommand(
      */
     public ShardCommand losslessIn(int version) {
         int since = Math.max(layout, FormatFeature.LOSSLESS_REDEFINITION.since());
-        return since <= version && type.supports(since, LOSSLESS)
+        // In a PUBLISH, the same bit means SEQUENCED.
+        return since <= version && type != CommandType.PUBLISH && type.supports(since, LOSSLESS)
                 ? new ShardCommand(type, since, flags | LOSSLESS, tenantId, groupId, origin, sender, head, tail)
                 : this;
     }

@@ -538,7 +538,7 @@ class CommandLayoutsTest {
                 .as("KEEP_SUBSCRIPTION")
                 .isEqualTo("DELETE UNDELETE ERASE");
         assertThat(names(SubscriptionMode.values())).as("SET_MODE").isEqualTo("DEFAULT SHARED SINGLE KEYED");
-        assertThat(names(Decision.values())).as("DECIDE").isEqualTo("CANCEL COMMIT ROLL_BACK");
+        assertThat(names(Decision.values())).as("DECIDE").isEqualTo("CANCEL COMMIT ROLL_BACK MAKE_DUE PAUSE RESUME");
         assertThat(names(Deferral.Kind.values())).as("PUBLISH").isEqualTo("AFTER_DELAY AT_TIME PREPARED");
         assertThat(names(Outcome.values())).as("SETTLE").isEqualTo("ACK REQUEUE DISCARD RELEASE");
         assertThat(names(SettleReceiptsCommand.Action.values()))
