@@ -1,6 +1,5 @@
 package io.sluice.cli;
 
-import io.sluice.cli.queues.SchedulesCommand;
 import io.sluice.cli.access.ContextCommand;
 import io.sluice.cli.ca.CaCommand;
 import io.sluice.cli.cluster.BackupCommand;
@@ -39,6 +38,7 @@ import io.sluice.cli.queues.PreparedCommand;
 import io.sluice.cli.queues.PresenceCommand;
 import io.sluice.cli.queues.QueueCommand;
 import io.sluice.cli.queues.ScheduledCommand;
+import io.sluice.cli.queues.SchedulesCommand;
 import io.sluice.cli.shares.ShareCommand;
 import io.sluice.cli.tenants.ExpiryCommand;
 import io.sluice.cli.tenants.LimitsCommand;

@@ -1,6 +1,5 @@
 package io.sluice.client;
 
-import io.sluice.protocol.frame.SchedulesListed;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
@@ -19,6 +18,7 @@ import io.sluice.protocol.frame.Held;
 import io.sluice.protocol.frame.LeaderHint;
 import io.sluice.protocol.frame.Replied;
 import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.protocol.frame.SchedulesListed;
 import io.sluice.protocol.frame.Throttled;
 import io.sluice.protocol.frame.Warning;
 import io.sluice.vertxaccess.VertxRuntime;

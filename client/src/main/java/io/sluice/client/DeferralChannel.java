@@ -1,9 +1,5 @@
 package io.sluice.client;
 
-import io.sluice.protocol.frame.ListSchedules;
-import io.sluice.protocol.ScheduleSection;
-import io.sluice.protocol.ScheduleOutcome;
-import io.sluice.protocol.frame.SchedulesListed;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
@@ -12,6 +8,8 @@ import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.frame.CheckPrepared;
 import io.sluice.protocol.frame.Decide;
 import io.sluice.protocol.frame.Decided;
@@ -20,6 +18,8 @@ import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.ListDeferred;
+import io.sluice.protocol.frame.ListSchedules;
+import io.sluice.protocol.frame.SchedulesListed;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -105,13 +105,16 @@ final class DeferralChannel implements Channel {
         return decide(queue, id, decision, response -> ScheduleOutcome.of(decision, response));
     }
 
-    private <T> CompletableFuture<T> decide(String queue, String id, Decision decision, Function<DeferralOutcome, T> meaning) {
+    private <T> CompletableFuture<T> decide(
+            String queue, String id, Decision decision, Function<DeferralOutcome, T> meaning) {
         String address = QueueAddress.of(queue).toString();
         requireName("id", id);
         long token = ThreadLocalRandom.current().nextLong();
         return track(
                 decisions,
-                ask(number -> new Decide(number, decision, address, id, token), frame -> meaning.apply(((Decided) frame).outcome())));
+                ask(
+                        number -> new Decide(number, decision, address, id, token),
+                        frame -> meaning.apply(((Decided) frame).outcome())));
     }
 
     /** Requests one page of a queue's scheduled or prepared messages. Any thread. */
@@ -132,7 +135,8 @@ final class DeferralChannel implements Channel {
         requirePage(after, maxCount);
         return ask(number -> new ListSchedules(number, maxCount, address, after), frame -> {
             SchedulesListed page = (SchedulesListed) frame;
-            return new Schedule.Page(page.items().stream().map(item -> read(address, item)).toList(), page.next());
+            return new Schedule.Page(
+                    page.items().stream().map(item -> read(address, item)).toList(), page.next());
         });
     }
 
@@ -168,7 +172,8 @@ final class DeferralChannel implements Channel {
         return new Schedule(
                 address,
                 Objects.requireNonNull(Deferral.of(message, at)).id(),
-                Objects.requireNonNull(Objects.requireNonNull(ScheduleSection.of(message, at)).repetition()),
+                Objects.requireNonNull(
+                        Objects.requireNonNull(ScheduleSection.of(message, at)).repetition()),
                 item.status(),
                 body(message),
                 MessageFormat.key(message, at),
@@ -181,7 +186,10 @@ final class DeferralChannel implements Channel {
         byte[] body = MessageReader.body(message, at);
         return (MessageFormat.flags(message, at) & MessageFormat.COMPRESSED_LZ4) == 0
                 ? body
-                : BodyCodec.decompress(body, MessageFormat.uncompressedBytes(message, at), session.options().maxBodyBytes());
+                : BodyCodec.decompress(
+                        body,
+                        MessageFormat.uncompressedBytes(message, at),
+                        session.options().maxBodyBytes());
     }
 
     private DeferredMessage read(String group, DeferredListed.Item item) {

@@ -1,13 +1,13 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.frame.Features;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
-import io.sluice.protocol.Deferral;
-import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.ScheduleSection;
-import io.sluice.protocol.ScheduleOutcome;
 
 /**
  * The sections with which one message is scheduled or prepared, and what the server has said of it. The client's event

@@ -1,6 +1,5 @@
 package io.sluice.client;
 
-import io.sluice.protocol.frame.Scheduled;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.CloseProducer;
@@ -14,6 +13,7 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Reject;
+import io.sluice.protocol.frame.Scheduled;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

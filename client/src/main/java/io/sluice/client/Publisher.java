@@ -1,8 +1,5 @@
 package io.sluice.client;
 
-import io.sluice.protocol.ScheduleOutcome;
-import io.sluice.protocol.Repetition;
-import io.sluice.protocol.ScheduleSection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.Deferral;
@@ -11,7 +8,9 @@ import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
-import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.frame.SendReply;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.sluice.client;
 
-import io.sluice.protocol.frame.Scheduled;
 import io.sluice.protocol.frame.AckOverdue;
 import io.sluice.protocol.frame.ActiveChanged;
 import io.sluice.protocol.frame.Confirm;
@@ -10,6 +9,7 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.ProducerClosed;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.Reject;
+import io.sluice.protocol.frame.Scheduled;
 import io.sluice.protocol.frame.Settled;
 import java.util.HashMap;
 import java.util.Map;

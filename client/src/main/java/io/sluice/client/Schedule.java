@@ -1,9 +1,9 @@
 package io.sluice.client;
 
-import java.util.List;
-import io.sluice.protocol.ScheduleStatus;
-import java.util.Map;
 import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleStatus;
+import java.util.List;
+import java.util.Map;
 
 /**
  * A repeating schedule of a queue; see {@link Publisher#repeat}.

@@ -1,6 +1,5 @@
 package io.sluice.client;
 
-import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.Durability;
@@ -8,6 +7,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.Receive;

@@ -1,9 +1,9 @@
 package io.sluice.client;
 
-import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

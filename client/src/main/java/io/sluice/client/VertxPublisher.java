@@ -1,11 +1,11 @@
 package io.sluice.client;
 
-import io.sluice.protocol.ScheduleOutcome;
-import io.sluice.protocol.Repetition;
-import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.ScheduleSection;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

@@ -209,7 +209,8 @@ public final class MessageValidator {
                 if (section == null || problem != null) {
                     return section == null ? "the schedule section is malformed, or exceeds the message" : problem;
                 }
-                problem = section.repetition() == null ? null : ScheduleSection.headersProblem(buffer, at, deferral.id());
+                problem =
+                        section.repetition() == null ? null : ScheduleSection.headersProblem(buffer, at, deferral.id());
                 if (problem != null) {
                     return problem;
                 }

@@ -1,9 +1,9 @@
 package io.sluice.protocol;
 
-import org.jspecify.annotations.Nullable;
-import java.time.ZoneId;
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When the occurrences of a repeating schedule are due: at a fixed interval, or by a cron expression. Only a node

@@ -1,12 +1,12 @@
 package io.sluice.protocol;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.netty.buffer.ByteBufUtil;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import io.netty.buffer.ByteBufUtil;
-import java.nio.charset.CharacterCodingException;
-import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a scheduled message replace the one that waits under its id, and optionally repeat. It follows the
@@ -95,7 +95,8 @@ public record ScheduleSection(@Nullable Repetition repetition) {
         int maxBytes = MessageValidator.MAX_HEADERS_BYTES - OCCURRENCE_BYTES - ByteBufUtil.utf8Bytes(id);
         String names = "each occurrence gets the headers " + Repetition.ID_HEADER + " and " + Repetition.DUE_HEADER;
         if (count > MessageValidator.MAX_HEADERS - 2 || bytes > maxBytes) {
-            return names + ": give at most " + (MessageValidator.MAX_HEADERS - 2) + " headers of " + maxBytes + " bytes";
+            return names + ": give at most " + (MessageValidator.MAX_HEADERS - 2) + " headers of " + maxBytes
+                    + " bytes";
         }
         return MessageFormat.headerPosition(messages, position, ID_HEADER) < 0
                         && MessageFormat.headerPosition(messages, position, DUE_HEADER) < 0

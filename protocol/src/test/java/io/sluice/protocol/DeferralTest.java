@@ -1,10 +1,10 @@
 package io.sluice.protocol;
 
-import java.util.List;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -80,7 +80,8 @@ class DeferralTest {
             assertThat(ScheduleSection.released(stored, 1_800_000_000_123L))
                     .isEqualTo(MessageWriter.toBuffer(message.withHeader("sluice-schedule", deferral.id())
                             .withHeader("sluice-due-time", "2027-01-15T08:00:00.123Z")));
-            assertThat(ScheduleSection.released(ScheduleSection.ONCE.attachTo(plain, deferral), 1)).isEqualTo(plain);
+            assertThat(ScheduleSection.released(ScheduleSection.ONCE.attachTo(plain, deferral), 1))
+                    .isEqualTo(plain);
         }
     }
 

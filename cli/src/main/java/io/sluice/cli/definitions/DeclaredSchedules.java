@@ -1,19 +1,19 @@
 package io.sluice.cli.definitions;
 
-import java.net.URLEncoder;
-import java.util.Set;
-import io.sluice.cli.access.AdminApi;
-import java.util.TreeSet;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.HashSet;
-import io.sluice.cli.options.Addresses;
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sluice.cli.terminal.Printer;
-import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.definitions.ApplyPlanner.Step;
+import io.sluice.cli.options.Addresses;
+import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.terminal.Printer;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The repeating schedules that a tenant's document lists under its queues. They are state of their queues and not part
@@ -39,7 +39,8 @@ final class DeclaredSchedules {
             for (JsonNode queue : group.path("queues")) {
                 if (queue instanceof ObjectNode object && object.has(FIELD)) {
                     JsonNode list = object.remove(FIELD);
-                    OfQueue declared = new OfQueue(group.path("name").asText(), queue.path("name").asText(), list.toString());
+                    OfQueue declared = new OfQueue(
+                            group.path("name").asText(), queue.path("name").asText(), list.toString());
                     check(list, place + ": " + FIELD + " of queue " + declared.address());
                     queues.add(declared);
                 }
@@ -100,7 +101,8 @@ final class DeclaredSchedules {
         String after = "";
         try {
             do {
-                JsonNode page = api.get(path + "/schedules?limit=" + PAGE_SIZE + (after.isEmpty() ? "" : "&after=" + after));
+                JsonNode page =
+                        api.get(path + "/schedules?limit=" + PAGE_SIZE + (after.isEmpty() ? "" : "&after=" + after));
                 page.path("messages").forEach(each -> ids.add(each.path("id").asText()));
                 after = page.path("next").asText("");
             } while (!after.isEmpty());
@@ -115,9 +117,14 @@ final class DeclaredSchedules {
     /** An application may have stored the schedule, and nothing restores it. So {@code --safe} refuses this. */
     private static Step cancellation(AdminApi api, String tenant, OfQueue queue, String path, String id) {
         String what = "schedule " + id + " of " + queue.address();
-        String item = "schedule:" + tenant + "/" + queue.address() + "/" + URLEncoder.encode(id, StandardCharsets.UTF_8);
+        String item =
+                "schedule:" + tenant + "/" + queue.address() + "/" + URLEncoder.encode(id, StandardCharsets.UTF_8);
         ObjectNode preview = ApplyPlanner.change("delete", what);
-        preview.putArray("inUse").addObject().put("item", item).put("what", what + " is stored").put("known", true);
+        preview.putArray("inUse")
+                .addObject()
+                .put("item", item)
+                .put("what", what + " is stored")
+                .put("known", true);
         JsonNode body = AdminApi.JSON.createObjectNode().put("id", id);
         return new Step("tenant", tenant, preview, () -> {
             api.post(path + "/scheduled/cancel", body);

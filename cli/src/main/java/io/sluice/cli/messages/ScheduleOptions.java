@@ -1,18 +1,18 @@
 package io.sluice.cli.messages;
 
-import io.sluice.protocol.ScheduleOutcome;
-import io.sluice.protocol.Message;
-import java.util.concurrent.CompletableFuture;
-import io.sluice.client.Publisher;
 import io.sluice.cli.options.Durations;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.Printer;
+import io.sluice.client.Publisher;
 import io.sluice.protocol.Deferral;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.protocol.Times;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,31 +1,35 @@
 package io.sluice.cli.queues;
 
-import java.util.LinkedHashMap;
-import picocli.CommandLine.Command;
-import io.sluice.cli.options.Durations;
-import picocli.CommandLine.Mixin;
-import io.sluice.cli.access.AdminApi;
 import com.fasterxml.jackson.databind.JsonNode;
-import picocli.CommandLine.Option;
-import io.sluice.cli.access.AdminOptions;
-import io.sluice.cli.terminal.TableColumn;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Parameters;
-import io.sluice.cli.options.CommandGroup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sluice.cli.access.AdminApi;
+import io.sluice.cli.access.AdminOptions;
+import io.sluice.cli.options.CommandGroup;
+import io.sluice.cli.options.Durations;
 import io.sluice.cli.options.TenantItem;
-import java.util.Map;
-import io.sluice.cli.terminal.Printer;
-import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.terminal.NumberText;
+import io.sluice.cli.terminal.Printer;
+import io.sluice.cli.terminal.TableColumn;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code sluice schedules}. */
 @Command(name = "schedules", description = "Manage the repeating schedules of a queue.")
 public final class SchedulesCommand extends CommandGroup {
     private static final List<TableColumn> COLUMNS = List.of(
             new TableColumn("REPEATS", SchedulesCommand::repetition),
-            new TableColumn("NEXT", each -> each.path("paused").asBoolean() ? "paused" : TableColumn.time("", "due").cell().apply(each)),
+            new TableColumn(
+                    "NEXT",
+                    each -> each.path("paused").asBoolean()
+                            ? "paused"
+                            : TableColumn.time("", "due").cell().apply(each)),
             TableColumn.time("LAST", "last"),
             TableColumn.of("SENT", "occurrences"),
             TableColumn.of("SKIPPED", "skipped"));
@@ -45,16 +49,29 @@ public final class SchedulesCommand extends CommandGroup {
 
     /** The repetition and the message of a schedule. */
     static final class Definition {
-        @Option(names = "--every", paramLabel = "DURATION", converter = Durations.Millis.class, description = "the interval, such as 90s or 2h")
+        @Option(
+                names = "--every",
+                paramLabel = "DURATION",
+                converter = Durations.Millis.class,
+                description = "the interval, such as 90s or 2h")
         private @Nullable Long everyMs;
 
-        @Option(names = "--cron", paramLabel = "EXPRESSION", description = "minute, hour, day, month and weekday, such as '30 9 * * MON-FRI'")
+        @Option(
+                names = "--cron",
+                paramLabel = "EXPRESSION",
+                description = "minute, hour, day, month and weekday, such as '30 9 * * MON-FRI'")
         private @Nullable String cron;
 
-        @Option(names = "--zone", paramLabel = "ZONE", description = "the time zone of --cron, such as Europe/Berlin (default: UTC)")
+        @Option(
+                names = "--zone",
+                paramLabel = "ZONE",
+                description = "the time zone of --cron, such as Europe/Berlin (default: UTC)")
         private @Nullable String zone;
 
-        @Option(names = "--start", paramLabel = "TIME", description = "no occurrence is due before this time, and --every counts from it (default: now)")
+        @Option(
+                names = "--start",
+                paramLabel = "TIME",
+                description = "no occurrence is due before this time, and --every counts from it (default: now)")
         private @Nullable String start;
 
         @Option(names = "--body", paramLabel = "TEXT", description = "the body of each occurrence (default: empty)")
@@ -70,7 +87,11 @@ public final class SchedulesCommand extends CommandGroup {
             if ((everyMs == null) == (cron == null)) {
                 throw CliException.usage("--every, --cron: give one of them");
             }
-            ObjectNode json = AdminApi.JSON.createObjectNode().put("id", id).put("everyMs", everyMs).put("cron", cron);
+            ObjectNode json = AdminApi.JSON
+                    .createObjectNode()
+                    .put("id", id)
+                    .put("everyMs", everyMs)
+                    .put("cron", cron);
             json.put("zone", zone).put("start", start).put("body", body).put("key", key);
             json.properties().removeIf(each -> each.getValue().isNull());
             return json.set("headers", AdminApi.JSON.valueToTree(headers));
@@ -79,7 +100,8 @@ public final class SchedulesCommand extends CommandGroup {
 
     private static String repetition(JsonNode schedule) {
         return schedule.has("cron")
-                ? Printer.plain(schedule.path("cron").asText() + " in " + schedule.path("zone").asText())
+                ? Printer.plain(schedule.path("cron").asText() + " in "
+                        + schedule.path("zone").asText())
                 : "every " + NumberText.duration(schedule.path("everyMs").asLong());
     }
 
@@ -92,10 +114,17 @@ public final class SchedulesCommand extends CommandGroup {
                 ? "created"
                 : response.path("changes").isEmpty() ? "unchanged" : "replaced";
         admin.done(response, "schedule '" + Printer.plain(named.id) + "' of " + item + " is " + outcome);
-        admin.say(response.has("due")
-                ? "it repeats " + (json.has("cron") ? "by " + repetition(json.put("zone", json.path("zone").asText("UTC"))) : repetition(json))
-                        + ", and is next due at " + response.path("due").asText()
-                : "it is paused");
+        admin.say(
+                response.has("due")
+                        ? "it repeats "
+                                + (json.has("cron")
+                                        ? "by "
+                                                + repetition(json.put(
+                                                        "zone",
+                                                        json.path("zone").asText("UTC")))
+                                        : repetition(json))
+                                + ", and is next due at " + response.path("due").asText()
+                        : "it is paused");
     }
 
     @Command(description = {"List the schedules of a queue, oldest first.", DeferredRequests.CONTENT})

@@ -1,8 +1,5 @@
 package io.sluice.gateway.binary;
 
-import io.sluice.protocol.frame.SchedulesListed;
-import io.sluice.protocol.frame.Scheduled;
-import io.sluice.protocol.frame.ListSchedules;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientProducer;
@@ -38,6 +35,7 @@ import io.sluice.protocol.frame.FlushAcks;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Heartbeat;
 import io.sluice.protocol.frame.ListDeferred;
+import io.sluice.protocol.frame.ListSchedules;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.OpenReplies;
@@ -55,6 +53,8 @@ import io.sluice.protocol.frame.Reject;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.ResumeConsumer;
 import io.sluice.protocol.frame.RoutingChanged;
+import io.sluice.protocol.frame.Scheduled;
+import io.sluice.protocol.frame.SchedulesListed;
 import io.sluice.protocol.frame.SendReply;
 import io.sluice.protocol.frame.SetPrefetch;
 import io.sluice.protocol.frame.SettleReceipts;
@@ -223,7 +223,8 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
                             it.requestId(),
                             page.next().toText(),
                             page.items().stream()
-                                    .map(each -> new SchedulesListed.Item(each.storedMs(), each.status(), each.content()))
+                                    .map(each ->
+                                            new SchedulesListed.Item(each.storedMs(), each.status(), each.content()))
                                     .toList()));
         } else if (frame instanceof CheckPrepared it) {
             ask(

@@ -96,7 +96,10 @@ final class BufferedPublisher implements ClientProducer.Listener {
      * @param replaced whether it has replaced a scheduled message, if the shard has said so
      */
     private record Pending(
-            BufferedPublish publish, long sinceNs, @Nullable ClientShare share, @Nullable Boolean replaced) {
+            BufferedPublish publish,
+            long sinceNs,
+            @Nullable ClientShare share,
+            @Nullable Boolean replaced) {
         Pending(BufferedPublish publish, long sinceNs, @Nullable ClientShare share) {
             this(publish, sinceNs, share, null);
         }

@@ -1,10 +1,5 @@
 package io.sluice.gateway.json;
 
-import io.sluice.queuegroups.api.SchedulePage;
-import io.sluice.queuegroups.api.Recurrence;
-import io.sluice.protocol.Repetition;
-import java.util.stream.Stream;
-import io.sluice.protocol.ScheduleSection;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.Decision;
@@ -12,13 +7,17 @@ import io.sluice.protocol.Deferral;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Partitioner;
 import io.sluice.protocol.Partitions;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.queuegroups.api.DeferredPage;
+import io.sluice.queuegroups.api.Recurrence;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +28,20 @@ import org.jspecify.annotations.Nullable;
  */
 record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublishes publishes) {
     static final List<String> OPS = List.of(
-            "schedule", "prepare", "cancel", "commit", "rollBack", "listScheduled", "listPrepared", "checkPrepared",
- "replace", "repeat", "makeDue", "pauseSchedule", "resumeSchedule", "listSchedules");
+            "schedule",
+            "prepare",
+            "cancel",
+            "commit",
+            "rollBack",
+            "listScheduled",
+            "listPrepared",
+            "checkPrepared",
+            "replace",
+            "repeat",
+            "makeDue",
+            "pauseSchedule",
+            "resumeSchedule",
+            "listSchedules");
 
     private static final int DEFAULT_LIST_COUNT = 100;
     private static final int DEFAULT_CHECK_COUNT = 10;
@@ -104,7 +115,9 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
         fields.check(deferral.problem());
         Deferral placed = deferral.inPartition(partition);
         publishes.publish(
-                fields, JsonRequests.message(fields), bytes -> section == null ? placed.attachTo(bytes) : section.attachTo(bytes, placed));
+                fields,
+                JsonRequests.message(fields),
+                bytes -> section == null ? placed.attachTo(bytes) : section.attachTo(bytes, placed));
     }
 
     private void decide(JsonFields fields, Decision decision) {
@@ -136,7 +149,8 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
 
     private static JsonObject toJson(String queue, SchedulePage.Item item) {
         Repetition repetition = item.repetition();
-        JsonObject json = JsonObject.of("queue", queue, "messageId", item.deferral().id(), "storedMs", item.storedMs())
+        JsonObject json = JsonObject.of(
+                        "queue", queue, "messageId", item.deferral().id(), "storedMs", item.storedMs())
                 .put("paused", item.paused())
                 .put("occurrenceCount", item.occurrenceCount())
                 .put("skippedCount", item.skippedCount());

@@ -1,10 +1,8 @@
 package io.sluice.gateway.json;
 
-import java.util.function.UnaryOperator;
 import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.BufferedPublishers.ProducerName;
-import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
@@ -13,6 +11,7 @@ import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.SettleReceipts;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The ops {@code publish} and {@code transaction}. <em>Confined to:</em> the connection's event loop. */

@@ -1,6 +1,5 @@
 package io.sluice.gateway.session;
 
-import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.gateway.flow.BatchCredit;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.read.ReadSession;
@@ -57,6 +56,7 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.queuegroups.api.DeferredPage;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
@@ -334,7 +334,8 @@ final class Session implements Operations {
     @Override
     public Future<SchedulePage> listSchedules(String queue, String after, int maxMessages) {
         return scope.awaitingTokens.operation(
-                TextHeap.bytes(queue) + TextHeap.bytes(after), () -> deferred().listSchedules(queue, after, maxMessages));
+                TextHeap.bytes(queue) + TextHeap.bytes(after),
+                () -> deferred().listSchedules(queue, after, maxMessages));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.sluice.gateway.spi;
 
-import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
@@ -18,6 +17,7 @@ import io.sluice.protocol.frame.ReceiptsSettled.State;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.protocol.frame.SettleReceipts.Action;
 import io.sluice.queuegroups.api.DeferredPage;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.Future;

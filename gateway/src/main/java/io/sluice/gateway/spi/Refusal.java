@@ -100,6 +100,8 @@ public final class Refusal extends RuntimeException {
     }
 
     public static Refusal schedulesTooNew() {
-        return of(ErrorCode.FORBIDDEN, "not all nodes can replace or repeat scheduled messages yet: " + FormatVersion.REMEDY);
+        return of(
+                ErrorCode.FORBIDDEN,
+                "not all nodes can replace or repeat scheduled messages yet: " + FormatVersion.REMEDY);
     }
 }

@@ -1,8 +1,8 @@
 package io.sluice.protocol.frame;
 
-import io.sluice.protocol.FormatFeature;
 import io.netty.buffer.ByteBuf;
 import io.sluice.protocol.Decision;
+import io.sluice.protocol.FormatFeature;
 
 /**
  * Client: cancels a scheduled message, or commits or rolls back a prepared one. The response is {@link Decided} or

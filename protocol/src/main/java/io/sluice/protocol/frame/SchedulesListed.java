@@ -1,11 +1,11 @@
 package io.sluice.protocol.frame;
 
 import io.netty.buffer.ByteBuf;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.ScheduleStatus;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import io.sluice.protocol.MessageFormat;
-import io.sluice.protocol.ScheduleStatus;
 
 /**
  * Server: the response to a {@link ListSchedules}.

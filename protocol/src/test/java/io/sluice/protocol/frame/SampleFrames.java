@@ -1,8 +1,5 @@
 package io.sluice.protocol.frame;
 
-import io.sluice.protocol.ScheduleStatus;
-import io.sluice.protocol.Repetition;
-import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.DeadLetter;
@@ -20,8 +17,11 @@ import io.sluice.protocol.Partitioner;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Repetition;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.ScheduleSection;
+import io.sluice.protocol.ScheduleStatus;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import java.nio.ByteBuffer;

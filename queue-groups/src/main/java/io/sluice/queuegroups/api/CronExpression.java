@@ -1,13 +1,5 @@
 package io.sluice.queuegroups.api;
 
-import java.util.Locale;
-import java.util.BitSet;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.time.LocalDateTime;
-import java.util.Map;
-import java.time.LocalDate;
 import com.cronutils.model.Cron;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.field.CronFieldName;
@@ -18,6 +10,14 @@ import com.cronutils.model.field.expression.FieldExpression;
 import com.cronutils.model.field.expression.On;
 import com.cronutils.model.field.value.SpecialChar;
 import com.cronutils.parser.CronParser;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The local times that a cron expression with five fields matches. The library cron-utils parses the text. Its own
@@ -58,7 +58,12 @@ final class CronExpression {
         fields.withHours().withValidRange(0, 23).and();
         fields.withDayOfMonth().supportsL().withValidRange(1, 31).and();
         fields.withMonth().withValidRange(1, 12).and();
-        fields.withDayOfWeek().withValidRange(0, SUNDAY).withMondayDoWValue(1).supportsHash().supportsL().and();
+        fields.withDayOfWeek()
+                .withValidRange(0, SUNDAY)
+                .withMondayDoWValue(1)
+                .supportsHash()
+                .supportsL()
+                .and();
         return new CronParser(fields.instance());
     }
 
@@ -93,16 +98,19 @@ final class CronExpression {
     private static void add(FieldExpression part, int min, int max, int step, Field field) {
         switch (part) {
             case And and -> and.getExpressions().forEach(each -> add(each, min, max, step, field));
-            case Every every -> add(every.getExpression(), min, max, every.getPeriod().getValue(), field);
+            case Every every ->
+                add(every.getExpression(), min, max, every.getPeriod().getValue(), field);
             case Between range -> {
-                if (!(range.getFrom().getValue() instanceof Integer from && range.getTo().getValue() instanceof Integer to)) {
+                if (!(range.getFrom().getValue() instanceof Integer from
+                        && range.getTo().getValue() instanceof Integer to)) {
                     throw new IllegalArgumentException("a range needs two numbers or names");
                 }
                 boolean weekdays = max == SUNDAY && !from.equals(to);
                 addRange(weekdays && from == SUNDAY ? 0 : from, weekdays && to == 0 ? SUNDAY : to, step, field);
             }
             case On on when on.getSpecialChar().getValue() != SpecialChar.NONE -> field.special.add(checked(on, max));
-            case On on -> addRange(on.getTime().getValue(), step == 0 ? on.getTime().getValue() : max, step, field);
+            case On on ->
+                addRange(on.getTime().getValue(), step == 0 ? on.getTime().getValue() : max, step, field);
             default -> addRange(min, max, step, field);
         }
     }
@@ -135,7 +143,9 @@ final class CronExpression {
         LocalDate day = from.toLocalDate();
         int minuteOfDay = firstMinuteFrom(from.getHour(), from.getMinute());
         while (minuteOfDay < 0 || !matches(day)) {
-            day = months.values.get(day.getMonthValue()) ? day.plusDays(1) : day.withDayOfMonth(1).plusMonths(1);
+            day = months.values.get(day.getMonthValue())
+                    ? day.plusDays(1)
+                    : day.withDayOfMonth(1).plusMonths(1);
             minuteOfDay = firstMinuteFrom(0, 0);
             if (day.getYear() > time.getYear() + MAX_YEARS) {
                 return null;

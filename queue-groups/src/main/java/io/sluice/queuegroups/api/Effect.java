@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.api;
 
-import java.util.List;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.queuegroups.api.transaction.ExtensionLimit;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 

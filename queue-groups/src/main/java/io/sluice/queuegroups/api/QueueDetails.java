@@ -72,7 +72,9 @@ public record QueueDetails(
 
     /** Returns the number of scheduled and prepared messages and of repeating schedules. No other count has them. */
     public long deferredMessages() {
-        return figures.getOrDefault(SCHEDULED, 0L) + figures.getOrDefault(PREPARED, 0L) + figures.getOrDefault(SCHEDULES, 0L);
+        return figures.getOrDefault(SCHEDULED, 0L)
+                + figures.getOrDefault(PREPARED, 0L)
+                + figures.getOrDefault(SCHEDULES, 0L);
     }
 
     /** Returns these statistics as they will be {@code ms} later if nothing happens: only the ages grow. */

@@ -1,18 +1,18 @@
 package io.sluice.queuegroups.api;
 
-import java.util.Objects;
-import java.time.zone.ZoneOffsetTransition;
-import java.util.stream.LongStream;
-import java.time.ZoneOffset;
-import java.time.ZoneId;
 import io.sluice.protocol.Repetition;
-import java.util.function.LongUnaryOperator;
-import org.jspecify.annotations.Nullable;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.zone.ZoneRules;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.Objects;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the due times of a repeating schedule, with this JVM's time-zone data. That data may differ between nodes,
@@ -49,12 +49,15 @@ public record Recurrence(Repetition repetition, long anchorMs) {
         } catch (RuntimeException e) {
             // The parser has no exception of its own.
             String cause = e instanceof IllegalArgumentException ? " (" + reasonOf(e) + ")" : "";
-            return quoted + "is not valid" + cause + ": give minute, hour, day, month and weekday, as in 30 9 * * MON-FRI";
+            return quoted + "is not valid" + cause
+                    + ": give minute, hour, day, month and weekday, as in 30 9 * * MON-FRI";
         }
     }
 
     private static String reasonOf(RuntimeException failure) {
-        return String.valueOf(failure.getMessage()).replace("Failed to parse cron expression. ", "").strip();
+        return String.valueOf(failure.getMessage())
+                .replace("Failed to parse cron expression. ", "")
+                .strip();
     }
 
     /** Returns the first due time after a time. The repetition must have no {@link #problem}. */
@@ -72,7 +75,9 @@ public record Recurrence(Repetition repetition, long anchorMs) {
         }
         long nextMs = following.applyAsLong(oldestMs);
         long skippedCount = repetition.isCron()
-                ? LongStream.iterate(firstMs, each -> each < nextMs, following).limit(MAX_COUNTED_SKIPS).count()
+                ? LongStream.iterate(firstMs, each -> each < nextMs, following)
+                        .limit(MAX_COUNTED_SKIPS)
+                        .count()
                 : (nextMs - firstMs) / repetition.everyMs();
         return new Step(nextMs, skippedCount);
     }
@@ -82,7 +87,8 @@ public record Recurrence(Repetition repetition, long anchorMs) {
         if (repetition.isCron()) {
             CronExpression cron = new CronExpression(repetition.cron());
             ZoneRules zone = ZoneId.of(repetition.zone()).getRules();
-            return timeMs -> after(cron, zone, Instant.ofEpochMilli(Math.max(timeMs, startMs - 1))).toEpochMilli();
+            return timeMs -> after(cron, zone, Instant.ofEpochMilli(Math.max(timeMs, startMs - 1)))
+                    .toEpochMilli();
         }
         long everyMs = repetition.everyMs();
         long firstMs = startMs == 0 ? anchorMs + everyMs : startMs;
@@ -107,7 +113,8 @@ public record Recurrence(Repetition repetition, long anchorMs) {
                 }
                 period = change.getInstant();
                 searched = period.minusMillis(1);
-            } else if (cron.namesHours() && !offset.equals(zone.getValidOffsets(local).getFirst())) {
+            } else if (cron.namesHours()
+                    && !offset.equals(zone.getValidOffsets(local).getFirst())) {
                 searched = match;
             } else {
                 return match;

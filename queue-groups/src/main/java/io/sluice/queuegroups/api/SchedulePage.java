@@ -1,12 +1,12 @@
 package io.sluice.queuegroups.api;
 
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
+import io.sluice.protocol.ScheduleStatus;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import io.sluice.protocol.Repetition;
-import io.sluice.protocol.Deferral;
-import io.sluice.protocol.ScheduleStatus;
-import io.sluice.protocol.ScheduleSection;
-import java.nio.ByteBuffer;
 
 /**
  * Repeating schedules of one queue, oldest first. It omits those that were relocated while the page was being read.
@@ -21,7 +21,13 @@ public record SchedulePage(List<Item> items, DeferredPage.Cursor next) {
      * @param whole whether to return bodies of over 64 KiB without truncating them
      */
     public record Query(
-            long tenantId, long groupId, long queueId, DeferredPage.Cursor after, int maxCount, String id, boolean whole) {
+            long tenantId,
+            long groupId,
+            long queueId,
+            DeferredPage.Cursor after,
+            int maxCount,
+            String id,
+            boolean whole) {
         /** Returns {@code maxCount} within the limits of a page. */
         public int pageSize() {
             return Math.clamp(maxCount, 1, DeferredPage.MAX_COUNT);
@@ -52,7 +58,8 @@ public record SchedulePage(List<Item> items, DeferredPage.Cursor next) {
         }
 
         public Repetition repetition() {
-            return Objects.requireNonNull(Objects.requireNonNull(ScheduleSection.of(content, 0)).repetition());
+            return Objects.requireNonNull(
+                    Objects.requireNonNull(ScheduleSection.of(content, 0)).repetition());
         }
     }
 }

@@ -1,11 +1,10 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
-import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.AckOffsetsCommand;
 import io.sluice.queuegroups.api.command.AdoptGroupCommand;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.ChangeSessionStateCommand;
@@ -54,6 +53,7 @@ import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;

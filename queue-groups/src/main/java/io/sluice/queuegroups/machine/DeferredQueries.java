@@ -1,10 +1,8 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.queuegroups.api.SchedulePage;
-import java.util.stream.Stream;
-import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule;
 import io.sluice.queuegroups.api.DeferredCounts;
 import io.sluice.queuegroups.api.DeferredPage;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
@@ -13,12 +11,14 @@ import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.deferred.DeferredRuns;
 import io.sluice.queuegroups.machine.queue.deferred.PreparedMessages;
 import io.sluice.queuegroups.machine.queue.deferred.QueueDeferrals;
+import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule;
 import io.sluice.queuegroups.machine.queue.deferred.WaitingMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Provides read-only queries about scheduled and prepared messages. Frozen queues count as missing. */
@@ -47,7 +47,11 @@ public final class DeferredQueries {
         }
         PreparedMessages prepared = waiting.prepared();
         return new DeferredCounts(
-                waiting.scheduled().count(), prepared.count(), prepared.parkedCount(), prepared.oldestMs(), waiting.schedules().count());
+                waiting.scheduled().count(),
+                prepared.count(),
+                prepared.parkedCount(),
+                prepared.oldestMs(),
+                waiting.schedules().count());
     }
 
     /** Returns the messages of one page, or null if the group or the queue does not exist. */
@@ -88,7 +92,8 @@ public final class DeferredQueries {
         }
         return query.id().isEmpty()
                 ? waiting.schedules().page(query.after().number(), query.pageSize())
-                : Stream.ofNullable(waiting.schedules().find(DeferredRuns.hashOf(query.id(), false))).toList();
+                : Stream.ofNullable(waiting.schedules().find(DeferredRuns.hashOf(query.id(), false)))
+                        .toList();
     }
 
     /** Returns the longest overdue messages of all queues. */

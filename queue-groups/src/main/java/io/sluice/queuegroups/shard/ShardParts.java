@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.shard;
 
-import io.sluice.queuegroups.shard.leader.ScheduleAdvancer;
 import io.sluice.config.LogSettings;
 import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
@@ -47,6 +46,7 @@ import io.sluice.queuegroups.shard.forward.OutboxStats;
 import io.sluice.queuegroups.shard.leader.Intake;
 import io.sluice.queuegroups.shard.leader.Lockouts;
 import io.sluice.queuegroups.shard.leader.Recovery;
+import io.sluice.queuegroups.shard.leader.ScheduleAdvancer;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.leader.ShardMeters;
 import io.sluice.queuegroups.shard.leader.VersionRaiser;

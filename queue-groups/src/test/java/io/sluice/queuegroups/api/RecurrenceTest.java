@@ -1,16 +1,17 @@
 package io.sluice.queuegroups.api;
 
-import java.util.stream.Stream;
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sluice.protocol.Repetition;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Collectors;
-import java.util.Random;
-import java.time.OffsetDateTime;
-import java.time.Instant;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class RecurrenceTest {
     private static Recurrence cron(String expression, String zone) {
@@ -68,7 +69,9 @@ class RecurrenceTest {
             15 2 * * *     | Australia/Lord_Howe | 10-02T02:15+10:30 10-03T02:30+11:00 10-04T02:15+11:00
             """)
     void aNamedHourIsDueOnceInAChangeOfTheOffsetAndOthersFollowRealTime(String expression, String zone, String times) {
-        long[] expected = Stream.of(times.split(" ")).mapToLong(each -> ms("2027-" + each)).toArray();
+        long[] expected = Stream.of(times.split(" "))
+                .mapToLong(each -> ms("2027-" + each))
+                .toArray();
         for (int i = 1; i < expected.length; i++) {
             assertThat(Instant.ofEpochMilli(cron(expression, zone).after(expected[i - 1])))
                     .isEqualTo(Instant.ofEpochMilli(expected[i]));
@@ -110,8 +113,11 @@ class RecurrenceTest {
                     .collect(Collectors.joining());
             var repetition = new Repetition(0, String.join(" ", fields), "America/New_York", 0);
             if (Recurrence.problem(repetition) == null) {
-                long timeMs = ms("2027-01-01T00:00Z") + random.nextLong(Duration.ofDays(365).toMillis());
-                assertThat(new Recurrence(repetition, 0).after(timeMs)).as(repetition.cron()).isGreaterThan(timeMs);
+                long timeMs = ms("2027-01-01T00:00Z")
+                        + random.nextLong(Duration.ofDays(365).toMillis());
+                assertThat(new Recurrence(repetition, 0).after(timeMs))
+                        .as(repetition.cron())
+                        .isGreaterThan(timeMs);
                 validCount++;
             }
         }
@@ -121,9 +127,12 @@ class RecurrenceTest {
     @Test
     void aStartIsTheFirstDueTimeOfAnIntervalAndTheEarliestOfAnExpression() {
         long startMs = ms("2030-01-01T09:00Z");
-        assertThat(new Recurrence(new Repetition(7_000, "", "", startMs), 5).after(9)).isEqualTo(startMs);
-        assertThat(new Recurrence(new Repetition(7_000, "", "", startMs), 5).after(startMs + 7_000)).isEqualTo(startMs + 14_000);
-        assertThat(new Recurrence(new Repetition(0, "0 9 * * *", "UTC", startMs), 5).after(9)).isEqualTo(startMs);
+        assertThat(new Recurrence(new Repetition(7_000, "", "", startMs), 5).after(9))
+                .isEqualTo(startMs);
+        assertThat(new Recurrence(new Repetition(7_000, "", "", startMs), 5).after(startMs + 7_000))
+                .isEqualTo(startMs + 14_000);
+        assertThat(new Recurrence(new Repetition(0, "0 9 * * *", "UTC", startMs), 5).after(9))
+                .isEqualTo(startMs);
     }
 
     @Test

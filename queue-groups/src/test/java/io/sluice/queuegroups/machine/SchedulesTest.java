@@ -1,42 +1,5 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.protocol.Repetition;
-import io.sluice.queuegroups.Seeds;
-import io.sluice.queuegroups.api.command.SettleCommand;
-import io.sluice.protocol.ScheduleSection;
-import java.util.stream.Collectors;
-import io.sluice.queuegroups.api.command.PurgeQueueCommand;
-import io.sluice.protocol.Decision;
-import io.sluice.queuegroups.api.command.TickCommand;
-import java.util.Random;
-import java.time.Duration;
-import java.nio.ByteBuffer;
-import io.sluice.queuegroups.api.SchedulePage;
-import io.sluice.queuegroups.api.DeferredPage.Cursor;
-import io.sluice.queuegroups.api.command.PublishCommand;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.ArrayList;
-import io.sluice.queuegroups.api.Effect;
-import io.sluice.queuegroups.api.ShardEvent;
-import io.sluice.queuegroups.machine.entry.EntryMessages;
-import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import java.util.Map;
-import io.sluice.protocol.QueueOptions;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.sluice.protocol.MessageReader;
-import java.util.stream.LongStream;
-import io.sluice.queuegroups.api.Peek;
-import io.sluice.queuegroups.api.command.DefineQueueCommand;
-import io.sluice.queuegroups.shard.leader.ScheduleAdvancer;
-import io.sluice.queuegroups.api.command.DecideCommand;
-import io.sluice.protocol.Deferral;
-import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.command.DeleteQueueCommand;
-import org.junit.jupiter.api.Test;
-import java.time.Instant;
-import java.util.List;
 import static io.sluice.protocol.Decision.CANCEL;
 import static io.sluice.protocol.Decision.MAKE_DUE;
 import static io.sluice.protocol.Decision.PAUSE;
@@ -44,6 +7,44 @@ import static io.sluice.protocol.Decision.RESUME;
 import static io.sluice.queuegroups.machine.Harness.GROUP;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
+import io.sluice.queuegroups.Seeds;
+import io.sluice.queuegroups.api.DeferredPage.Cursor;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.SchedulePage;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.DecideCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.PurgeQueueCommand;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.TickCommand;
+import io.sluice.queuegroups.machine.entry.EntryMessages;
+import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule;
+import io.sluice.queuegroups.shard.leader.ScheduleAdvancer;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replaced messages and repeating schedules, with the leader's part played by {@link #pass}. */
 class SchedulesTest extends DeferringRig {
@@ -60,8 +61,10 @@ class SchedulesTest extends DeferringRig {
     private String outcome(PublishCommand publish) {
         List<Harness.Sent> sent = group.apply(publish);
         return Stream.concat(
-                        Harness.only(sent, ShardEvent.Scheduled.class).stream().map(each -> each.replaced() ? "replaced" : "new"),
-                        Harness.only(sent, ShardEvent.Rejected.class).stream().map(each -> each.code().name()))
+                        Harness.only(sent, ShardEvent.Scheduled.class).stream()
+                                .map(each -> each.replaced() ? "replaced" : "new"),
+                        Harness.only(sent, ShardEvent.Rejected.class).stream()
+                                .map(each -> each.code().name()))
                 .collect(Collectors.joining(" "));
     }
 
@@ -97,9 +100,18 @@ class SchedulesTest extends DeferringRig {
     /** Consumes the queue. Returns each message as NUMBER@SECONDS, with its due time since the start. */
     private List<String> take() {
         List<String> taken = new ArrayList<>();
-        for (var stored : group.home().machine.mutableGroups().find(GROUP).queues().find(OTHER).peek(Peek.Part.READY, 0, 1_000)) {
-            ByteBuffer message = EntryMessages.of(group.home().log.get(stored.index())).slice(stored.ordinal(), 1).slice();
-            long dueMs = Instant.parse(MessageReader.headers(message, 0).get(Repetition.DUE_HEADER)).toEpochMilli();
+        for (var stored : group.home()
+                .machine
+                .mutableGroups()
+                .find(GROUP)
+                .queues()
+                .find(OTHER)
+                .peek(Peek.Part.READY, 0, 1_000)) {
+            ByteBuffer message = EntryMessages.of(group.home().log.get(stored.index()))
+                    .slice(stored.ordinal(), 1)
+                    .slice();
+            long dueMs = Instant.parse(MessageReader.headers(message, 0).get(Repetition.DUE_HEADER))
+                    .toEpochMilli();
             taken.add(Messages.id(message, 0) + "@" + (dueMs - startMs) / 1_000);
         }
         group.drain(OTHER, SettleCommand.Outcome.ACK);
@@ -145,7 +157,12 @@ class SchedulesTest extends DeferringRig {
         assertThat(List.of(response(command), response(command)))
                 .map(each -> MAKE_DUE.wordFor(DecideCommand.outcomeOf(each)))
                 .containsOnly("made-due");
-        assertThat(List.of(change(1, MAKE_DUE), change(1, CANCEL), change(2, CANCEL), change(2, MAKE_DUE), change(3, MAKE_DUE)))
+        assertThat(List.of(
+                        change(1, MAKE_DUE),
+                        change(1, CANCEL),
+                        change(2, CANCEL),
+                        change(2, MAKE_DUE),
+                        change(3, MAKE_DUE)))
                 .containsExactly("too-late", "too-late", "cancelled", "cancelled", "unknown");
         assertThat(after(0)).containsExactly(1L);
         assertThat(after(60_000)).isEmpty();
@@ -190,7 +207,8 @@ class SchedulesTest extends DeferringRig {
 
     @Test
     void aFullQueueCollectsNoBacklogOfOccurrences() {
-        shards.apply(new DefineQueueCommand(++controlIndex, OTHER, 0, "q20", QueueOptions.DEFAULT.with(Map.of("maxMessages", 1L)))
+        shards.apply(new DefineQueueCommand(
+                        ++controlIndex, OTHER, 0, "q20", QueueOptions.DEFAULT.with(Map.of("maxMessages", 1L)))
                 .forGroup(TENANT, GROUP));
         repeat(1, 1, Repetition.every(Duration.ofSeconds(100)));
         for (int i = 0; i < 108; i++) {
@@ -223,7 +241,8 @@ class SchedulesTest extends DeferringRig {
     void aScheduledMessageAndAScheduleCannotShareAnId() {
         repeat(1, 1, EVERY_10_S);
         schedule(OTHER, 2, 1_000);
-        assertThat(List.of(schedule(OTHER, 1, 5), replace(1, 1, 5), repeat(2, 2, EVERY_10_S))).containsOnly("ALREADY_EXISTS");
+        assertThat(List.of(schedule(OTHER, 1, 5), replace(1, 1, 5), repeat(2, 2, EVERY_10_S)))
+                .containsOnly("ALREADY_EXISTS");
     }
 
     @Test
@@ -273,7 +292,9 @@ class SchedulesTest extends DeferringRig {
             String prefix = number + "@";
             int everyS = number + 1;
             assertThat(taken.stream().filter(each -> each.startsWith(prefix)))
-                    .containsExactlyElementsOf(IntStream.rangeClosed(1, 151 / everyS).mapToObj(i -> prefix + i * everyS).toList());
+                    .containsExactlyElementsOf(IntStream.rangeClosed(1, 151 / everyS)
+                            .mapToObj(i -> prefix + i * everyS)
+                            .toList());
             change(number, CANCEL);
         }
         pass(0);

@@ -1,8 +1,5 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.protocol.Repetition;
-import io.sluice.protocol.ScheduleSection;
-import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import static io.sluice.queuegroups.machine.Harness.GROUP;
 import static io.sluice.queuegroups.machine.Harness.ORIGIN;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
@@ -23,7 +20,9 @@ import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.Repetition;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.SessionEntries;
 import io.sluice.protocol.Stamp;
 import io.sluice.protocol.StartPosition;
@@ -43,6 +42,7 @@ import io.sluice.queuegroups.api.command.MoveLinkCursorCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;

@@ -1,15 +1,13 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.protocol.ScheduleSection;
-import java.io.ByteArrayOutputStream;
 import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static io.sluice.queuegroups.machine.Harness.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocol.Deferral;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -32,6 +30,7 @@ import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.GroupImage;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -119,7 +118,8 @@ final class TwoShards {
             ByteBuffer stored = Messages.read(from.log, head.ranges().subList(i, i + 1));
             for (int at = 0; at < stored.limit(); at += MessageFormat.sizeBytes(stored, at)) {
                 ByteBuffer copy = ScheduleSection.released(
-                        stored.slice(at, MessageFormat.sizeBytes(stored, at)), head.dueTimes().getLong(i));
+                        stored.slice(at, MessageFormat.sizeBytes(stored, at)),
+                        head.dueTimes().getLong(i));
                 copies.write(copy.array(), copy.arrayOffset(), copy.limit());
             }
         }

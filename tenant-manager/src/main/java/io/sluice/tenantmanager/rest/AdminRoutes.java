@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.rest;
 
-import io.sluice.tenantmanager.rest.queues.ScheduleHandler;
 import io.sluice.metrics.IgnoredSettings;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.AdminSettings;
@@ -45,6 +44,7 @@ import io.sluice.tenantmanager.rest.queues.QueueInsights;
 import io.sluice.tenantmanager.rest.queues.RedriveHandlers;
 import io.sluice.tenantmanager.rest.queues.RouteHandler;
 import io.sluice.tenantmanager.rest.queues.RoutingHandlers;
+import io.sluice.tenantmanager.rest.queues.ScheduleHandler;
 import io.sluice.tenantmanager.rest.queues.SubscriptionHandlers;
 import io.sluice.tenantmanager.rest.queues.TemporaryQueueDeletion;
 import io.sluice.tenantmanager.rest.queues.TraceHandlers;

@@ -1,8 +1,5 @@
 package io.sluice.gateway.session.producer;
 
-import io.sluice.queuegroups.api.Recurrence;
-import io.sluice.protocol.Repetition;
-import io.sluice.protocol.ScheduleSection;
 import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.session.lookup.QueueLookup;
 import io.sluice.gateway.session.scope.Receipts;
@@ -29,10 +26,13 @@ import io.sluice.protocol.Names;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.Repetition;
 import io.sluice.protocol.Routing;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.TextHeap;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Publish;
+import io.sluice.queuegroups.api.Recurrence;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
 import io.sluice.queuegroups.api.command.PublishCommand.Section;
 import io.sluice.tenantmanager.api.Directory;

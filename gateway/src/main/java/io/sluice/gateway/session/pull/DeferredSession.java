@@ -1,10 +1,5 @@
 package io.sluice.gateway.session.pull;
 
-import java.util.function.Supplier;
-import io.sluice.queuegroups.api.SchedulePage;
-import java.util.stream.Stream;
-import java.util.function.Function;
-import java.nio.ByteBuffer;
 import io.sluice.gateway.session.lookup.QueueLookup;
 import io.sluice.gateway.session.scope.OpenRequests;
 import io.sluice.gateway.session.scope.SessionScope;
@@ -25,6 +20,7 @@ import io.sluice.queuegroups.api.DeferredPage.Cursor;
 import io.sluice.queuegroups.api.DeferredPage.Item;
 import io.sluice.queuegroups.api.DeferredPage.Part;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.command.CheckPreparedCommand;
@@ -33,10 +29,14 @@ import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Serves one session's decisions, lists and checks of scheduled and prepared messages. They all go to the home group.
@@ -93,7 +93,13 @@ public final class DeferredSession {
         requireFormat(FormatFeature.SCHEDULES);
         QueueRef queue = resolve(address, scope.principal.permissions()::mayConsume, "consume");
         SchedulePage.Query query = new SchedulePage.Query(
-                scope.principal.tenantId(), queue.groupId(), queue.queueId(), admitList(after), maxMessages, "", /* whole= */ true);
+                scope.principal.tenantId(),
+                queue.groupId(),
+                queue.queueId(),
+                admitList(after),
+                maxMessages,
+                "",
+                /* whole= */ true);
         return read(
                 () -> scope.loop.node().router().ask(queue.shard(), ShardQuestion.SCHEDULES, query),
                 page -> page.items().stream().map(SchedulePage.Item::content),

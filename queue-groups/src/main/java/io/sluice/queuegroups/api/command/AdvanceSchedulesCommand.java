@@ -1,9 +1,9 @@
 package io.sluice.queuegroups.api.command;
 
-import java.util.List;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The leader's response to {@code Effect.SchedulesDue}. Each schedule sends its due occurrence, if it has one, and
@@ -29,7 +29,8 @@ public record AdvanceSchedulesCommand(long queueId, List<Advance> schedules) imp
     @Override
     public void write(PayloadWriter out) {
         out.i64(queueId).i32(schedules.size());
-        schedules.forEach(each -> out.i64(each.hash).i64(each.revision).i64(each.nextDueMs).i64(each.skippedCount));
+        schedules.forEach(each ->
+                out.i64(each.hash).i64(each.revision).i64(each.nextDueMs).i64(each.skippedCount));
     }
 
     public static AdvanceSchedulesCommand read(PayloadReader in) {

@@ -2,7 +2,6 @@ package io.sluice.queuegroups.api.command;
 
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeferralOutcome;
-import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 
 /**

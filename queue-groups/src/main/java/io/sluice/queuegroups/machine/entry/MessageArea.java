@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine.entry;
 
-import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.command.ClaimCommand;
@@ -11,6 +10,7 @@ import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.RestoreMessagesCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
@@ -49,7 +49,8 @@ public record MessageArea(int position, int count) {
         try {
             return switch (reader.type()) {
                 case PUBLISH -> of(reader, PublishCommand.read(reader.payload()));
-                case PUT_SCHEDULE -> scan(reader, PutScheduleCommand.read(reader.payload()).message(), 1);
+                case PUT_SCHEDULE ->
+                    scan(reader, PutScheduleCommand.read(reader.payload()).message(), 1);
                 case CLAIM -> of(reader, ClaimCommand.read(reader.payload()));
                 case FORWARD -> of(reader, ForwardCommand.read(reader.payload()));
                 case INDEX_PAGE ->

@@ -1,40 +1,39 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.queuegroups.machine.entry.MessageArea;
-import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.MessageFormat;
-import java.nio.charset.StandardCharsets;
-import io.sluice.queuegroups.api.command.PublishCommand;
-import io.sluice.protocol.QueueOption;
-import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
-import io.sluice.queuegroups.api.command.MalformedCommandException;
-import io.sluice.protocol.ScheduleSection;
-import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedules;
-import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
-import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Partitioner;
-import io.sluice.queuegroups.api.CommandType;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.queuegroups.api.command.CheckPreparedCommand;
 import io.sluice.queuegroups.api.command.DecideCommand;
+import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.RejectReason;
 import io.sluice.queuegroups.machine.queue.deferred.DeferredRuns;
 import io.sluice.queuegroups.machine.queue.deferred.PreparedMessages;
 import io.sluice.queuegroups.machine.queue.deferred.QueueDeferrals;
+import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedules;
+import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -53,16 +52,21 @@ record DeferredCommands(GroupContext context, Queues queues) {
             return;
         }
         boolean replaces = hasSchedule(entry, single);
-        Rejection rejection = replaces ? checkPut(queue, deferral, single, entry) : check(queue, deferral, single, entry);
+        Rejection rejection =
+                replaces ? checkPut(queue, deferral, single, entry) : check(queue, deferral, single, entry);
         if (rejection != null) {
             outcomes.rejectNext(rejection.code, rejection.message);
         } else if (replaces) {
             boolean replaced = put(queue, deferral, single, entry);
-            queues.deferred().getOrCreate(queue.definition().queueId()).rememberPut(outcomes.confirmScheduled(replaced), replaced);
+            queues.deferred()
+                    .getOrCreate(queue.definition().queueId())
+                    .rememberPut(outcomes.confirmScheduled(replaced), replaced);
         } else if (add(queue, deferral, single, entry, outcomes)) {
             outcomes.confirm(1);
         } else {
-            String remedy = deferral.isPrepared() ? "commit it or roll it back" : context.shard().has(FormatFeature.SCHEDULES) ? "replace it, cancel it" : "cancel it";
+            String remedy = deferral.isPrepared()
+                    ? "commit it or roll it back"
+                    : context.shard().has(FormatFeature.SCHEDULES) ? "replace it, cancel it" : "cancel it";
             outcomes.rejectNext(
                     ErrorCode.ALREADY_EXISTS,
                     "a message with this id waits for queue "
@@ -126,12 +130,17 @@ record DeferredCommands(GroupContext context, Queues queues) {
                     ErrorCode.ALREADY_EXISTS,
                     "a " + (repeats ? "scheduled message" : "repeating schedule") + " of " + name
                             + " has this id: cancel it first, or choose another id");
-        } else if (repeats && !isSchedule && waiting != null && waiting.schedules().count() >= RepeatingSchedules.MAX_COUNT) {
+        } else if (repeats
+                && !isSchedule
+                && waiting != null
+                && waiting.schedules().count() >= RepeatingSchedules.MAX_COUNT) {
             return new Rejection(
                     ErrorCode.QUOTA_EXCEEDED,
-                    name + " has " + RepeatingSchedules.MAX_COUNT + " repeating schedules: cancel some, or use another queue");
+                    name + " has " + RepeatingSchedules.MAX_COUNT
+                            + " repeating schedules: cancel some, or use another queue");
         } else if (repeats
-                && MessageFormat.headerPosition(entry, single.offset(), dedupeHeader.getBytes(StandardCharsets.UTF_8)) >= 0) {
+                && MessageFormat.headerPosition(entry, single.offset(), dedupeHeader.getBytes(StandardCharsets.UTF_8))
+                        >= 0) {
             return new Rejection(
                     ErrorCode.FORBIDDEN,
                     name + " would drop occurrences as duplicates: remove the header " + dedupeHeader);
@@ -146,7 +155,8 @@ record DeferredCommands(GroupContext context, Queues queues) {
             QueueDeferrals waiting = queues.deferred().find(section.queueId());
             long end = Math.min(sequence + section.count(), publish.firstSequence() + duplicateCount);
             for (; sequence < end; sequence++) {
-                Boolean replaced = waiting == null ? null : waiting.hasReplaced(DeferredRuns.publishOf(producer, sequence));
+                Boolean replaced =
+                        waiting == null ? null : waiting.hasReplaced(DeferredRuns.publishOf(producer, sequence));
                 if (replaced != null) {
                     context.emit(client, new ShardEvent.Scheduled(client.sender(), sequence, replaced));
                 }

@@ -1,8 +1,8 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.RefusalCause;

@@ -1,11 +1,11 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.queuegroups.machine.queue.deferred.DeferredRuns;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.queue.deferred.DeferredRuns;
 import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 
 /**

@@ -1,15 +1,15 @@
 package io.sluice.queuegroups.machine.queue;
 
-import io.sluice.queuegroups.machine.queue.deferred.ReleaseOutbox;
-import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.Partitioner;
 import io.sluice.queuegroups.api.OutboxId;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.queuegroups.api.command.DecideCommand;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.deferred.DeferredRuns;
 import io.sluice.queuegroups.machine.queue.deferred.QueueDeferrals;
+import io.sluice.queuegroups.machine.queue.deferred.ReleaseOutbox;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;

@@ -1,11 +1,11 @@
 package io.sluice.queuegroups.machine.queue;
 
-import it.unimi.dsi.fastutil.longs.LongList;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
+import it.unimi.dsi.fastutil.longs.LongList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +40,31 @@ public record OutboxHead(
 
     OutboxHead withSubscription(String name) {
         return new OutboxHead(
-                id, firstPosition, ranges, waitingCount, oldestMs, route, origins, failures, dueTimes, refusableCount, name);
+                id,
+                firstPosition,
+                ranges,
+                waitingCount,
+                oldestMs,
+                route,
+                origins,
+                failures,
+                dueTimes,
+                refusableCount,
+                name);
     }
 
     public OutboxHead withRefusable(int count) {
         return new OutboxHead(
-                id, firstPosition, ranges, waitingCount, oldestMs, route, origins, failures, dueTimes, count, subscription);
+                id,
+                firstPosition,
+                ranges,
+                waitingCount,
+                oldestMs,
+                route,
+                origins,
+                failures,
+                dueTimes,
+                count,
+                subscription);
     }
 }

@@ -1,18 +1,18 @@
 package io.sluice.queuegroups.shard.dispatch;
 
-import io.sluice.queuegroups.api.SchedulePage;
-import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule;
-import java.time.DateTimeException;
-import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.DeferredPage.Cursor;
 import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.queuegroups.machine.DeferredQueries.Found;
+import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule;
 import io.sluice.queuegroups.machine.queue.deferred.WaitingMessage;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.store.Run;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
+import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,10 +45,13 @@ public record DeferredReader(PeekReader peeks) {
                         page.messages().stream()
                                 .map(read -> item(found.get((int) read.place() - 1), read.content()))
                                 .toList(),
-                        page.next() == 0 ? Cursor.START : new Cursor(0, runs.get((int) page.next() - 1).position())));
+                        page.next() == 0
+                                ? Cursor.START
+                                : new Cursor(0, runs.get((int) page.next() - 1).position())));
     }
 
-    private Future<PeekedMessages> read(long tenantId, long groupId, long queueId, List<Run> runs, int max, boolean whole) {
+    private Future<PeekedMessages> read(
+            long tenantId, long groupId, long queueId, List<Run> runs, int max, boolean whole) {
         List<StoredMessage> stored = new ArrayList<>(runs.size());
         for (Run run : runs) {
             // The peek index counts from 1, since 0 ends a peek.
@@ -65,7 +68,8 @@ public record DeferredReader(PeekReader peeks) {
                     /* failure= */ null));
         }
         return peeks.read(
-                new Peek(tenantId, groupId, queueId, Peek.Part.DELAYED, /* after= */ 0, max, /* content= */ true, whole),
+                new Peek(
+                        tenantId, groupId, queueId, Peek.Part.DELAYED, /* after= */ 0, max, /* content= */ true, whole),
                 stored);
     }
 
@@ -86,7 +90,9 @@ public record DeferredReader(PeekReader peeks) {
     private static long dueMs(RepeatingSchedule schedule) {
         RepeatingSchedule.Next next = schedule.next();
         try {
-            return next.occurs() ? next.dueMs() : schedule.paused() ? 0 : schedule.recurrence().after(next.dueMs());
+            return next.occurs()
+                    ? next.dueMs()
+                    : schedule.paused() ? 0 : schedule.recurrence().after(next.dueMs());
         } catch (DateTimeException unknownZone) {
             return 0;
         }

@@ -1,9 +1,8 @@
 package io.sluice.queuegroups.shard.dispatch;
 
-import io.sluice.protocol.ScheduleSection;
 import io.sluice.protocol.DeadLetterRoute;
-import io.sluice.protocol.Deferral;
 import io.sluice.protocol.LastFailure;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
@@ -125,7 +124,8 @@ public final class OutboxReader {
         }
 
         private byte[] copy(ByteBuffer stored, int range) {
-            ByteBuffer message = ScheduleSection.released(stored, head.dueTimes().getLong(range));
+            ByteBuffer message =
+                    ScheduleSection.released(stored, head.dueTimes().getLong(range));
             DeadLetterRoute route = head.route();
             if (route != null) {
                 DeadLetterOrigin origin = head.origins().get(range);

@@ -37,6 +37,7 @@ final class HeapGuard {
     private static final int DELAYED_MESSAGE_BYTES = 400;
     /** As a key of a state queue, or as an id that finds repeats. */
     private static final int SCHEDULE_BYTES = 1_000;
+
     private static final int KEYED_MESSAGE_BYTES = 100;
 
     private final HeapAccount account;

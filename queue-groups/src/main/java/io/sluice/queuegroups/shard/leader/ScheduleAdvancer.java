@@ -1,21 +1,21 @@
 package io.sluice.queuegroups.shard.leader;
 
-import org.slf4j.LoggerFactory;
-import io.sluice.queuegroups.api.TenantWorkers;
-import java.util.function.LongPredicate;
-import org.slf4j.Logger;
-import java.util.function.Consumer;
 import io.sluice.queuegroups.api.Effect;
-import java.util.ArrayList;
-import java.util.List;
-import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.Recurrence;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.time.DateTimeException;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.api.TenantWorkers;
 import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand.Advance;
+import java.time.DateTimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Responds to {@link Effect.SchedulesDue} on the leader. It admits each occurrence like a publish of its tenant, and
@@ -62,7 +62,8 @@ public final class ScheduleAdvancer {
 
     private void advance(long groupId, Effect.SchedulesDue due) {
         AdvanceSchedulesCommand command = respond(due, bytes -> tenants.admitOccurrence(due.tenantId(), bytes));
-        long skippedCount = command.schedules().stream().mapToLong(Advance::skippedCount).sum();
+        long skippedCount =
+                command.schedules().stream().mapToLong(Advance::skippedCount).sum();
         if (skippedCount > 0) {
             skips.report(due.tenantId(), tenants.address(due.tenantId(), groupId, due.queueId()), skippedCount);
         }

@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.shard.dispatch;
 
-import it.unimi.dsi.fastutil.longs.LongList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.log.api.LogReader;
@@ -15,6 +14,7 @@ import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.shard.seal.LoggedMessages;
+import it.unimi.dsi.fastutil.longs.LongList;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,17 @@ class OutboxReaderTest {
             }
         };
         var head = new OutboxHead(
-                new OutboxId(7, 1, 1, 10), 0, RANGES, RANGES.size(), 0, null, List.of(), Map.of(), LongList.of(new long[RANGES.size()]), 0, "");
+                new OutboxId(7, 1, 1, 10),
+                0,
+                RANGES,
+                RANGES.size(),
+                0,
+                null,
+                List.of(),
+                Map.of(),
+                LongList.of(new long[RANGES.size()]),
+                0,
+                "");
         try (BodyReaders readers = new BodyReaders(1, heavy)) {
             var reader = new StoredMessageReader(new LoggedMessages(memory, tenantId -> null), readers);
             return new OutboxReader(reader, maxBytes, () -> false).read(head).await();

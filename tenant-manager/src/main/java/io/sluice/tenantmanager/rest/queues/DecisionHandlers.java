@@ -55,8 +55,8 @@ public record DecisionHandlers(ControlState state, ChangeResponder changes, Data
         if (!state.has(feature)) {
             throw Declined.invalid(
                     "",
-                    (feature == FormatFeature.SCHEDULES ? "schedules" : "scheduled and prepared messages") + " need format version " + feature.since()
-                            + ": " + FormatVersion.REMEDY);
+                    (feature == FormatFeature.SCHEDULES ? "schedules" : "scheduled and prepared messages")
+                            + " need format version " + feature.since() + ": " + FormatVersion.REMEDY);
         }
         return at;
     }

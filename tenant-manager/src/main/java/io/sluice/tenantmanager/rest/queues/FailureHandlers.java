@@ -102,9 +102,8 @@ public final class FailureHandlers {
         PageCharge charge = new PageCharge(memory, tenantId, tenant == null ? 1 : tenant.weight());
         if (!charge.reserveForRead() || !busyTenantIds.add(tenantId)) {
             charge.close();
-            String why =
-                    "another scan of this tenant is in progress, or the tenant has used up its memory or"
-                            + " deliver.bytesPerSecond: try again in a moment";
+            String why = "another scan of this tenant is in progress, or the tenant has used up its memory or"
+                    + " deliver.bytesPerSecond: try again in a moment";
             request.refuse(new Problem(429, ErrorCode.THROTTLED.name(), "Too many requests", "", why));
             return;
         }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.queues;
 
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.DeferredPage;
@@ -85,14 +86,28 @@ public final class MessageHandlers {
         handlers.put("peek", this::peek);
         handlers.put("listScheduled", request -> listDeferred(request, DeferredPage.Part.SCHEDULED));
         handlers.put("listPrepared", request -> listDeferred(request, DeferredPage.Part.PREPARED));
+        handlers.put("listSchedules", this::listSchedules);
     }
 
-    private void listDeferred(Request request, DeferredPage.Part part) {
-        QueuePath at = DecisionHandlers.homeOf(state, request, FormatFeature.DEFERRED_MESSAGES);
+    private void listSchedules(Request request) {
+        QueuePath at = DecisionHandlers.homeOf(state, request, FormatFeature.SCHEDULES);
+        int limit = request.intParameter("limit", DEFAULT_MESSAGES);
+        SchedulePage.Query query = new SchedulePage.Query(
+                at.tenant().id(), at.group().id(), at.queue().id(), cursor(request), limit, "", /* whole= */ false);
+        start(request, at, limit, () -> new ScheduleRead(shards, at.group(), query, new DeferredItems(showsContent(request))));
+    }
+
+    private static DeferredPage.Cursor cursor(Request request) {
         DeferredPage.Cursor after = DeferredPage.Cursor.parse(request.parameter("after", ""));
         if (after == null) {
             throw Declined.invalid("after", "must be the value of 'next' from the previous page");
         }
+        return after;
+    }
+
+    private void listDeferred(Request request, DeferredPage.Part part) {
+        QueuePath at = DecisionHandlers.homeOf(state, request, FormatFeature.DEFERRED_MESSAGES);
+        DeferredPage.Cursor after = cursor(request);
         int limit = request.intParameter("limit", DEFAULT_MESSAGES);
         QueueId queue = new QueueId(at.group().id(), at.queue().id());
         DeferredPage.Query query = DeferredPage.Query.of(at.tenant().id(), queue, part, after, limit, false);
@@ -211,7 +226,7 @@ public final class MessageHandlers {
         private Future<Boolean> serve(PageCharge charge) {
             PageSource source = sources.get();
             // The id of a deferred message is in the message, so even an operator's list reads the contents.
-            if ((showsContent(request) || source instanceof DeferredRead) && !charge.reserveForRead()) {
+            if ((showsContent(request) || source instanceof DeferredRead || source instanceof ScheduleRead) && !charge.reserveForRead()) {
                 return Future.succeededFuture(false);
             }
             MessageSearch search = MessageSearch.of(request);

@@ -1,12 +1,11 @@
 package io.sluice.tenantmanager.service.change;
 
-import io.sluice.queuegroups.api.ShardCommand;
-import java.nio.ByteBuffer;
-import io.sluice.queuegroups.api.command.PutScheduleCommand;
-import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeferralOutcome;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DecideCommand;
+import io.sluice.queuegroups.api.command.PutScheduleCommand;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.control.command.ControlCommand.Note;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -17,6 +16,7 @@ import io.sluice.tenantmanager.service.change.ChangeOrder.DirectResult;
 import io.sluice.tenantmanager.service.inspect.PartitionCalls;
 import io.sluice.tenantmanager.service.inspect.TransactionReader;
 import io.sluice.tenantmanager.spi.DataShards;
+import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -62,22 +62,27 @@ public record DeferredDecisions(DataShards shards) {
         GroupRecord group = home.group();
         ShardCommand command = new PutScheduleCommand(home.queue().id(), message).forGroup(tenant.id(), group.id());
         return new ChangeOrder.Direct(
-                new Note("put schedule", tenant.name() + ":" + group.name() + "/" + home.queue().name(), "id " + TransactionReader.quote(id)),
+                new Note(
+                        "put schedule",
+                        tenant.name() + ":" + group.name() + "/" + home.queue().name(),
+                        "id " + TransactionReader.quote(id)),
                 key -> denied(key, group.name(), home.queue().name()),
                 null,
                 null,
                 ShardChanges.refusingIfUnavailable(
                         group,
                         () -> PartitionCalls.withTimeout(group, shards.tell(group.shard(), command))
-                                .map(refusal -> refusal.map(DeferredDecisions::refused).orElse(DirectResult.CHANGED))));
+                                .map(refusal ->
+                                        refusal.map(DeferredDecisions::refused).orElse(DirectResult.CHANGED))));
     }
 
     private static DirectResult refused(ShardEvent.Failed failed) {
-        return DirectResult.of(switch (failed.code()) {
-            case NOT_FOUND -> Refused.notFound(failed.explanation());
-            case QUOTA_EXCEEDED -> Refused.quota("", failed.explanation());
-            default -> Refused.conflict("", failed.explanation());
-        });
+        return DirectResult.of(
+                switch (failed.code()) {
+                    case NOT_FOUND -> Refused.notFound(failed.explanation());
+                    case QUOTA_EXCEEDED -> Refused.quota("", failed.explanation());
+                    default -> Refused.conflict("", failed.explanation());
+                });
     }
 
     /** Returns why the API key may not decide, or null. The permission to publish is enough, as it is for a client. */

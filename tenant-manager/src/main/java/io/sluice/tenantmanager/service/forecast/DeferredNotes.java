@@ -30,7 +30,9 @@ record DeferredNotes(ControlState state, DataShards shards) {
     private record Counts(long scheduled, long prepared, long schedules) {
         Counts plus(Collection<Report> reports) {
             return new Counts(
-                    scheduled + sum(reports, QueueDetails.SCHEDULED), prepared + sum(reports, QueueDetails.PREPARED), schedules + sum(reports, QueueDetails.SCHEDULES));
+                    scheduled + sum(reports, QueueDetails.SCHEDULED),
+                    prepared + sum(reports, QueueDetails.PREPARED),
+                    schedules + sum(reports, QueueDetails.SCHEDULES));
         }
 
         private static long sum(Collection<Report> reports, String figure) {
@@ -90,14 +92,18 @@ record DeferredNotes(ControlState state, DataShards shards) {
 
     private static Stream<String> ofDeletion(Counts counts) {
         return Stream.of(
-                unlessNone("the deletion includes ", counts.scheduled, "scheduled message"),
-                unlessNone("the deletion includes ", counts.prepared, "prepared message"), unlessNone("the deletion includes ", counts.schedules, "repeating schedule")).flatMap(Function.identity());
+                        unlessNone("the deletion includes ", counts.scheduled, "scheduled message"),
+                        unlessNone("the deletion includes ", counts.prepared, "prepared message"),
+                        unlessNone("the deletion includes ", counts.schedules, "repeating schedule"))
+                .flatMap(Function.identity());
     }
 
     private static Stream<String> ofPurge(Counts counts) {
         return Stream.of(
-                unlessNone("the purge includes ", counts.scheduled, "scheduled message"),
-                unlessNone("the purge leaves ", counts.prepared, "prepared message"), unlessNone("the purge leaves ", counts.schedules, "repeating schedule")).flatMap(Function.identity());
+                        unlessNone("the purge includes ", counts.scheduled, "scheduled message"),
+                        unlessNone("the purge leaves ", counts.prepared, "prepared message"),
+                        unlessNone("the purge leaves ", counts.schedules, "repeating schedule"))
+                .flatMap(Function.identity());
     }
 
     private static Stream<String> unlessNone(String lead, long count, String noun) {

@@ -1,17 +1,15 @@
 package io.sluice.queuegroups.machine.queue.deferred;
 
-import java.util.Objects;
-import io.sluice.queuegroups.api.Origin;
-import org.jspecify.annotations.Nullable;
-import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.Repetition;
-import io.sluice.queuegroups.machine.context.ClientKey;
-import io.sluice.queuegroups.api.Effect;
-import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Repetition;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.Origin;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.queuegroups.api.command.DecideCommand;
+import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.queue.deferred.PreparedMessages.Prepared;
 import io.sluice.queuegroups.machine.state.Check;
@@ -23,8 +21,10 @@ import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scheduled and prepared messages and the repeating schedules of one queue, and the rules by which they are
@@ -74,7 +74,13 @@ public final class QueueDeferrals {
     }
 
     public long heapBytes() {
-        return HEAP_BYTES + scheduled.heapBytes() + prepared.heapBytes() + decided.heapBytes() + due.heapBytes() + replacements.heapBytes() + schedules.heapBytes();
+        return HEAP_BYTES
+                + scheduled.heapBytes()
+                + prepared.heapBytes()
+                + decided.heapBytes()
+                + due.heapBytes()
+                + replacements.heapBytes()
+                + schedules.heapBytes();
     }
 
     /** Returns whether no message waits, and no outcome is remembered. */
@@ -233,7 +239,8 @@ public final class QueueDeferrals {
     public void moveTo(QueueDeferrals other) {
         ScheduledMessages staying = new ScheduledMessages();
         scheduled.forEachInOrder(run -> {
-            if (other.schedules.find(DeferredRuns.hashIn(run)) != null || !other.scheduled.add(run, run.readyMs(), context.nowMs())) {
+            if (other.schedules.find(DeferredRuns.hashIn(run)) != null
+                    || !other.scheduled.add(run, run.readyMs(), context.nowMs())) {
                 staying.add(run, run.readyMs(), context.nowMs());
             }
         });

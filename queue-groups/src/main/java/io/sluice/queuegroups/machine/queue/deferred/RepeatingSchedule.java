@@ -1,10 +1,10 @@
 package io.sluice.queuegroups.machine.queue.deferred;
 
-import io.sluice.queuegroups.machine.state.StateWriter;
-import io.sluice.queuegroups.machine.state.StateReader;
-import io.sluice.queuegroups.api.Recurrence;
 import io.sluice.protocol.Repetition;
 import io.sluice.protocol.TextHeap;
+import io.sluice.queuegroups.api.Recurrence;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunCodec;
 

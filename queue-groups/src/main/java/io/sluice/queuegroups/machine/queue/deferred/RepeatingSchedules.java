@@ -1,27 +1,27 @@
 package io.sluice.queuegroups.machine.queue.deferred;
 
-import io.sluice.queuegroups.machine.state.StateWriter;
-import java.util.Objects;
-import io.sluice.queuegroups.machine.store.RunDeque;
-import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.protocol.Repetition;
-import java.util.Comparator;
-import io.sluice.queuegroups.machine.state.WorkBudget;
-import java.util.TreeSet;
-import io.sluice.queuegroups.machine.store.Run;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.sluice.queuegroups.api.Recurrence;
-import it.unimi.dsi.fastutil.longs.Long2LongAVLTreeMap;
-import java.util.stream.Stream;
-import io.sluice.queuegroups.machine.state.StateMap;
-import java.util.function.Predicate;
-import java.util.Collection;
 import io.sluice.queuegroups.api.Effect.SchedulesDue.Due;
+import io.sluice.queuegroups.api.Recurrence;
 import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand.Advance;
 import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule.History;
 import io.sluice.queuegroups.machine.queue.deferred.RepeatingSchedule.Next;
+import io.sluice.queuegroups.machine.state.StateMap;
+import io.sluice.queuegroups.machine.state.StateReader;
+import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import it.unimi.dsi.fastutil.longs.Long2LongAVLTreeMap;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The repeating schedules of one queue. A tick finds those that are due, and the leader then advances each of them in
@@ -80,7 +80,10 @@ public final class RepeatingSchedules {
 
     /** Returns up to {@code max} schedules after a position, oldest first. */
     public List<RepeatingSchedule> page(long after, int max) {
-        return Stream.iterate(byPosition.after(after), Objects::nonNull, each -> byPosition.after(each.run().position()))
+        return Stream.iterate(
+                        byPosition.after(after),
+                        Objects::nonNull,
+                        each -> byPosition.after(each.run().position()))
                 .limit(max)
                 .toList();
     }
@@ -99,14 +102,16 @@ public final class RepeatingSchedules {
         RepeatingSchedule old = find(DeferredRuns.hashIn(run));
         Recurrence recurrence = new Recurrence(repetition, nowMs);
         if (old == null) {
-            set(new RepeatingSchedule(run.atPosition(nextNumber++), recurrence, false, start(false, nowMs), History.NONE));
+            set(new RepeatingSchedule(
+                    run.atPosition(nextNumber++), recurrence, false, start(false, nowMs), History.NONE));
             return null;
         }
         RepeatingSchedule kept = old.withRun(run.atPosition(old.run().position()));
         set(
                 old.recurrence().repetition().equals(repetition)
                         ? kept
-                        : new RepeatingSchedule(kept.run(), recurrence, old.paused(), start(old.paused(), nowMs), old.history()));
+                        : new RepeatingSchedule(
+                                kept.run(), recurrence, old.paused(), start(old.paused(), nowMs), old.history()));
         return old.run();
     }
 
@@ -131,7 +136,8 @@ public final class RepeatingSchedules {
 
     void setPaused(RepeatingSchedule schedule, boolean paused, long nowMs) {
         if (schedule.paused() != paused) {
-            set(new RepeatingSchedule(schedule.run(), schedule.recurrence(), paused, start(paused, nowMs), schedule.history()));
+            set(new RepeatingSchedule(
+                    schedule.run(), schedule.recurrence(), paused, start(paused, nowMs), schedule.history()));
         }
     }
 
@@ -149,8 +155,15 @@ public final class RepeatingSchedules {
             RepeatingSchedule schedule = byWakeTime.first();
             Next next = schedule.next();
             long pauseMs = MIN_PAUSE_MS << next.attempts();
-            if (!next.occurs() || !outbox.holds(schedule.run(), schedule.history().outboxPosition())) {
-                due.add(new Due(schedule.hash(), next.revision(), schedule.recurrence(), next.dueMs(), next.occurs(), schedule.run().bytes()));
+            if (!next.occurs()
+                    || !outbox.holds(schedule.run(), schedule.history().outboxPosition())) {
+                due.add(new Due(
+                        schedule.hash(),
+                        next.revision(),
+                        schedule.recurrence(),
+                        next.dueMs(),
+                        next.occurs(),
+                        schedule.run().bytes()));
                 pauseMs = Math.max(pauseMs, LEADER_PAUSE_MS);
             }
             // Schedules that wait share their ticks, and the longest overdue one is first.
@@ -200,7 +213,8 @@ public final class RepeatingSchedules {
     }
 
     void rewrite(Predicate<Run> wanted, RunDeque.Rewriter rewriter) {
-        for (RepeatingSchedule each : all().stream().filter(one -> wanted.test(one.run())).toList()) {
+        for (RepeatingSchedule each :
+                all().stream().filter(one -> wanted.test(one.run())).toList()) {
             rewriter.rewrite(each.run(), copy -> set(each.withRun(copy)));
         }
     }
