@@ -39,6 +39,8 @@ export interface ConnectOptions {
   retryThrottled?: boolean;
   /** `false`: `close` does not wait for unsettled messages of `receive`. They stay leased. */
   closeWaitsForReceived?: boolean;
+  /** False: the type and the message of what a handler throws do not become the reason of its nack. */
+  exceptionReasons?: boolean;
   /** Told of each error that no promise reports, such as a lost connection. Without it they go to `console.error`. */
   onError?: (error: Error) => void;
   /** Told when the tenant exceeds a rate, once an episode. Publishes wait meanwhile. */
@@ -132,6 +134,15 @@ export interface ConsumeOptions {
   onActiveChange?: (active: boolean) => unknown;
 }
 
+/** The last failure of a message for which a consumer gave a reason. */
+export interface LastFailure {
+  /** One line of at most 1,024 bytes. It is the consumer's text, so escape it in a page. */
+  readonly reason: string;
+  readonly timestampMs: number;
+  /** The name of that consumer's client, or else of its API key. */
+  readonly consumer: string;
+}
+
 /** What became of a message in the queue from which it went to a dead-letter queue. */
 export interface DeadLetter {
   /** Its name in the same group, without the group; empty if it was deleted. */
@@ -160,6 +171,8 @@ export interface Message {
   readonly partition: number;
   /** In a dead-letter queue: where it came from, and why. */
   readonly deadLetter?: DeadLetter;
+  /** Why it last failed, here or before it became a dead letter. */
+  readonly lastFailure?: LastFailure;
   readonly text: string;
   readonly bytes: Uint8Array;
   /** The body as JSON. */
@@ -167,8 +180,9 @@ export interface Message {
   /** It is done. */
   ack(): void;
   /** It failed, and comes again. After `maxDeliveries` failures it goes to the dead-letter queue. */
-  nack(options?: { delayMs?: number }): void;
+  nack(options?: { delayMs?: number; reason?: string }): void;
   /** It goes to the dead-letter queue at once. */
+  discard(options: { reason?: string }): void;
   discard(): void;
   /** It was not processed, and comes again without counting as failed. */
   release(): void;
@@ -194,7 +208,8 @@ export interface ReceivedMessage extends Message {
   /** Lets another process settle it. Once it is read, also by a copy, `close` does not wait for the message. */
   readonly receipt: string;
   ack(): Promise<boolean>;
-  nack(options?: { delayMs?: number }): Promise<boolean>;
+  nack(options?: { delayMs?: number; reason?: string }): Promise<boolean>;
+  discard(options: { reason?: string }): Promise<boolean>;
   discard(): Promise<boolean>;
   release(): Promise<boolean>;
   /** Ends the lease so long from now. */

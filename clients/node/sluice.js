@@ -95,6 +95,7 @@ const MAX_LEASE_MS = DAY_MS / 2;
 const MAX_DURATION_MS = 3_650 * DAY_MS;
 
 // The options of each call, with their checks. A check returns a value that the caller can no longer change.
+const MAX_REASON_BYTES = 1024;
 const duration = whole(0, MAX_DURATION_MS);
 const lifetime = (name, value) => (value === Infinity ? undefined : duration(name, value));
 const CONNECT_OPTIONS = {
@@ -107,6 +108,7 @@ const CONNECT_OPTIONS = {
   direct: flag,
   retryThrottled: flag,
   closeWaitsForReceived: flag,
+  exceptionReasons: flag,
   WebSocket: callable,
   onError: callable,
   onThrottled: callable,
@@ -220,6 +222,7 @@ class Client {
     this.maxInFlight = rest.maxInFlight ?? 1_000;
     this.retryThrottled = rest.retryThrottled ?? false;
     this.closeWaitsForReceived = rest.closeWaitsForReceived ?? true;
+    this.exceptionReasons = rest.exceptionReasons ?? true;
     this.onError = guarded(this, rest.onError ?? report, (failure, error) => [error, failure].forEach(report));
     this.onThrottled = guarded(this, rest.onThrottled ?? doNothing, (failure) => this.onError(failure));
     this.onStateChange = guarded(this, rest.onStateChange ?? doNothing, (failure) => this.onError(failure));
@@ -1123,8 +1126,8 @@ class Pulls {
 
   leased(fields, leaseMs) {
     const { receipt } = fields;
-    const settle = (action, delayMs) => {
-      const outcome = this.settle({ op: "settleReceipts", action, delayMs, receipts: [receipt] });
+    const settle = (action, delayMs, reason) => {
+      const outcome = this.settle({ op: "settleReceipts", action, delayMs, reason, receipts: [receipt] });
       this.hold(receipt, action === "extend" && this.held.has(receipt) ? delayMs : 0);
       return outcome;
     };
@@ -2183,7 +2186,7 @@ class Consumer {
     });
   }
 
-  settle({ tag, key }, outcome, delayMs) {
+  settle({ tag, key }, outcome, delayMs, reason) {
     if (outcome === "ack") {
       this.acks.push(tag);
       if (this.acks.length === 1) {
@@ -2193,7 +2196,7 @@ class Consumer {
       }
       return;
     }
-    this.nack({ tag, key }, { outcome, delayMs });
+    this.nack({ tag, key }, { outcome, delayMs, reason });
   }
 
   nack({ tag, key }, fields) {
@@ -2357,14 +2360,14 @@ class Delivery {
     this.settled = false;
     this.committing = false;
     this.timedOut = false;
-    this.message = new Message(fields, (outcome, delayMs) => this.settle(outcome, delayMs));
+    this.message = new Message(fields, (outcome, delayMs, reason) => this.settle(outcome, delayMs, reason));
     deliveries.set(this.message, this);
   }
 
-  settle(outcome, delayMs) {
+  settle(outcome, delayMs, reason) {
     if (!this.settled && this.generation === this.consumer.generation) {
       // A message that has timed out is back in its queue, and takes no others along a second time.
-      this.consumer.settle(this.timedOut ? { tag: this.fields.tag } : this.fields, outcome, delayMs);
+      this.consumer.settle(this.timedOut ? { tag: this.fields.tag } : this.fields, outcome, delayMs, reason);
     }
     this.settled = true;
     // Settling lets a loop's body await `close`.
@@ -2379,7 +2382,7 @@ class Delivery {
 
   fail(error) {
     this.working = false;
-    this.settle("requeue");
+    this.settle("requeue", undefined, this.client.exceptionReasons ? reasonOf(error) : undefined);
     this.client.onError(error);
   }
 
@@ -2437,6 +2440,12 @@ class Message {
     this.#settle = settle;
   }
 
+  get lastFailure() {
+    const { "sluice-failure-reason": reason, "sluice-failure-consumer": consumer = "" } = this.headers;
+    const timestampMs = Date.parse(this.headers["sluice-failure-time"]);
+    return reason === undefined || Number.isNaN(timestampMs) ? undefined : { reason, timestampMs, consumer };
+  }
+
   get text() {
     return this.#fields.body ?? new TextDecoder().decode(this.bytes);
   }
@@ -2459,11 +2468,14 @@ class Message {
   }
 
   nack(options) {
-    return this.#settle("requeue", checked("nack", options, { delayMs: duration }).delayMs);
+    const { delayMs, reason } = checked("nack", options, { delayMs: duration, reason: failureReason });
+    return this.#settle("requeue", delayMs, reason);
   }
 
-  discard() {
-    return this.#settle("discard");
+  discard(options) {
+    // As a callback, it may be passed anything.
+    const given = tagOf(options) === "Object" && "reason" in options ? options : null;
+    return this.#settle("discard", undefined, checked("discard", given, { reason: failureReason }).reason);
   }
 
   release() {
@@ -2482,6 +2494,10 @@ class LeasedMessage extends Message {
 
   async nack(options) {
     return super.nack(options);
+  }
+
+  async discard(options) {
+    return super.discard(options);
   }
 }
 
@@ -2589,6 +2605,24 @@ function text(name, given, mostBytes = MAX_TEXT_BYTES) {
     throw wrongValue(name, `at most ${mostBytes} bytes long`, "longer");
   }
   return wellFormed(name, value);
+}
+
+/** The server truncates a reason and replaces what is not text, so neither is a mistake. */
+function failureReason(name, value) {
+  if (typeof value !== "string") {
+    throw wrongType(name, "a string", value);
+  }
+  return value.slice(0, MAX_REASON_BYTES).replace(/\p{Surrogate}/gu, " ");
+}
+
+/** The type and the message of what a handler threw. It may be any object, whose getters may throw too. */
+function reasonOf(error) {
+  try {
+    const type = error.name && error.name !== "Error" ? error.name : (error.constructor?.name ?? "Error");
+    return failureReason("reason", error.message ? `${type}: ${error.message}` : `${type}`);
+  } catch {
+    return "the handler threw a value that cannot be shown";
+  }
 }
 
 function wellFormed(name, value) {

@@ -140,6 +140,7 @@ _MAX_HANDLER_TIMEOUTS = 10
 # A transaction that waits keeps its leases: first after this time, then again and again.
 _FIRST_KEEP_S = 0.1
 _KEEP_EVERY_S = 3
+_MAX_REASON_BYTES = 1024
 _KEEP_MS = 10_000
 # A ``close`` that waits for the program for so long gets a warning, unless it was given a timeout.
 SLOW_CLOSE_S = 2
@@ -200,6 +201,7 @@ async def connect(url="ws://127.0.0.1:7611/ws", *, tenant: str | None = None, ke
     :param direct: False: messages for partitions pass partition 0, so a group has one producer and one max_in_flight
     :param retry_throttled: retry a publish that the tenant's overRate=reject refuses, unless it has that option itself
     :param close_waits_for_received: False: ``close`` does not wait for unsettled messages of ``receive``
+    :param exception_reasons: False: the type and message of a handler's exception do not become the reason of its nack
     :param on_error: called with each exception that no awaited call reports; without it they are logged
     :param on_throttled: called with a dict (limit, scope, waitMs, tokensLeft, perSecond) when the tenant exceeds a rate
     :param on_state_change: called with "connected", "reconnecting" and "closed"
@@ -229,6 +231,7 @@ class Client:
         direct: bool = True,
         retry_throttled: bool = False,
         close_waits_for_received: bool = True,
+        exception_reasons: bool = True,
         on_error=None,
         on_throttled=None,
         on_state_change=None,
@@ -253,6 +256,7 @@ class Client:
         self._max_in_flight = _number("max_in_flight", max_in_flight, 1, math.inf)
         self._retry_throttled = _flag("retry_throttled", retry_throttled)
         self._close_waits_for_received = _flag("close_waits_for_received", close_waits_for_received)
+        self._exception_reasons = _flag("exception_reasons", exception_reasons)
         self._on_error = self._guarded("on_error", _log_error if on_error is None else on_error)
         self._on_throttled = self._guarded("on_throttled", on_throttled)
         self._on_state_change = self._guarded("on_state_change", on_state_change)
@@ -2636,7 +2640,7 @@ class Consumer:
     def _failed(self, message: Message, error: BaseException) -> None:
         error = error.args[0] if isinstance(error, _Raised) else error
         message._owner = None
-        message.nack()
+        message.nack(reason=_reason_of(error) if self._client._exception_reasons else None)
         if not (self._ended and isinstance(error, asyncio.CancelledError)):
             self._client._on_error(error)
         if self._client._ends_program(error):
@@ -2669,7 +2673,7 @@ class Consumer:
         self._pump()
         self._leave_when_done()
 
-    def _settle(self, message, outcome, delay_ms=None):
+    def _settle(self, message, outcome, delay_ms=None, reason=""):
         if message._settled:
             return
         if message._generation != self._generation or self._ended or self._leaving:
@@ -2677,7 +2681,7 @@ class Consumer:
                 late = f"an ack came after its consumer had given the message back to {self.queue}: it comes again"
                 self._client._on_error(SluiceError("CONFLICT", late))
         else:
-            self._send_settlement(message, outcome, delay_ms)
+            self._send_settlement(message, outcome, delay_ms, reason)
         self._settled(message)
 
     def _settled(self, message: Message) -> None:
@@ -2690,7 +2694,7 @@ class Consumer:
         else:
             self._leave_when_done()
 
-    def _send_settlement(self, message: Message, outcome: str, delay_ms: int | None) -> None:
+    def _send_settlement(self, message: Message, outcome: str, delay_ms: int | None, reason: str) -> None:
         if outcome == "ack":
             self._acks.append(message._tag)
             if len(self._acks) == 1:
@@ -2698,9 +2702,9 @@ class Consumer:
             elif len(self._acks) == MAX_ACKS:
                 self._flush()
             return
-        delay = {} if delay_ms is None else {"delayMs": delay_ms}
+        fields = {"outcome": outcome, **_settlement_fields(delay_ms, reason)}
         # A message that has timed out is back in its queue, and takes no others along a second time.
-        self._nack(message._tag, self._started.get(message._tag), {"outcome": outcome, **delay})
+        self._nack(message._tag, self._started.get(message._tag), fields)
 
     def _nack(self, tag: int, key: str | None, fields: dict) -> None:
         self._flush()
@@ -2882,6 +2886,19 @@ class _Content:
         self._owner: object = None
 
     @property
+    def last_failure(self) -> dict | None:
+        """Why it last failed, here or before it became a dead letter: "reason", "timestampMs" and "consumer"."""
+        try:
+            failed = datetime.fromisoformat(self.headers["sluice-failure-time"].replace("Z", "+00:00"))
+            return {
+                "reason": self.headers["sluice-failure-reason"],
+                "timestampMs": round(failed.timestamp() * 1000),
+                "consumer": self.headers.get("sluice-failure-consumer", ""),
+            }
+        except (KeyError, ValueError, OverflowError):
+            return None
+
+    @property
     def text(self) -> str:
         return self._fields["body"] if "body" in self._fields else self.body.decode()
 
@@ -2931,13 +2948,13 @@ class Message(_Content):
         """It is done."""
         return self._decide("ack")
 
-    def nack(self, delay_ms: int | None = None) -> Awaitable[None]:
-        """It failed, and comes again, after a number of failures as a dead letter."""
-        return self._decide("requeue", _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS))
+    def nack(self, delay_ms: int | None = None, *, reason: str | None = None) -> Awaitable[None]:
+        """It failed, and comes again, after a number of failures as a dead letter. The reason stays with it."""
+        return self._decide("requeue", _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS), _reason(reason))
 
-    def discard(self) -> Awaitable[None]:
+    def discard(self, *, reason: str | None = None) -> Awaitable[None]:
         """It goes to the dead-letter queue at once."""
-        return self._decide("discard")
+        return self._decide("discard", None, _reason(reason))
 
     def release(self) -> Awaitable[None]:
         """It was not processed, and comes again without counting as failed."""
@@ -2990,11 +3007,11 @@ class ReceivedMessage(_Content):
     def ack(self) -> Any:
         return self._decide("ack")
 
-    def nack(self, delay_ms: int | None = None) -> Any:
-        return self._decide("requeue", _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS))
+    def nack(self, delay_ms: int | None = None, *, reason: str | None = None) -> Any:
+        return self._decide("requeue", _optional_whole("delay_ms", delay_ms, 0, MAX_DURATION_MS), _reason(reason))
 
-    def discard(self) -> Any:
-        return self._decide("discard")
+    def discard(self, *, reason: str | None = None) -> Any:
+        return self._decide("discard", None, _reason(reason))
 
     def release(self) -> Any:
         return self._decide("release")
@@ -3003,9 +3020,8 @@ class ReceivedMessage(_Content):
         """Ends the lease so long from now."""
         return self._decide("extend", _whole("lease_ms", lease_ms, 0, MAX_DURATION_MS))
 
-    def _decide(self, action: str, delay_ms: int | None = None) -> Any:
-        delay = {} if delay_ms is None else {"delayMs": delay_ms}
-        return self._settle({"action": action, "receipts": [self.receipt], **delay})
+    def _decide(self, action: str, delay_ms: int | None = None, reason: str = "") -> Any:
+        return self._settle({"action": action, "receipts": [self.receipt], **_settlement_fields(delay_ms, reason)})
 
 
 class Reply:
@@ -3481,6 +3497,27 @@ def _text(name: str, value: object, most_bytes: float, takes: str = "a str") -> 
     if size > most_bytes:
         raise WrongValue(f"{name} must have at most {most_bytes} bytes, not {size}")
     return str.__str__(value)
+
+
+def _reason(value: object) -> str:
+    """The server truncates a reason and replaces what is not text, so neither is a mistake."""
+    if value is not None and not isinstance(value, str):
+        raise _wrong_type("reason", value, "a str")
+    return str.encode(value or "", errors="replace")[:_MAX_REASON_BYTES].decode(errors="ignore")
+
+
+def _reason_of(error: BaseException) -> str:
+    """The type and the message of an exception, as the last line of a traceback has them."""
+    kind = type(error)
+    name = ("" if kind.__module__ in ("builtins", "__main__") else f"{kind.__module__}.") + kind.__qualname__
+    with contextlib.suppress(BaseException):  # The message must fail even if its exception cannot be shown.
+        if text := str(error):
+            return f"{name}: {text}"
+    return name
+
+
+def _settlement_fields(delay_ms: int | None, reason: str) -> dict:
+    return {**({} if delay_ms is None else {"delayMs": delay_ms}), **({"reason": reason} if reason else {})}
 
 
 def _optional_text(name: str, value: object, most_bytes: int) -> str:

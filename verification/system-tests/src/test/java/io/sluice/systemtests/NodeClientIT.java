@@ -18,7 +18,7 @@ class NodeClientIT {
     static final EmbeddedNodes sluice = new EmbeddedNodes(1);
 
     @ParameterizedTest
-    @CsvSource({"arguments, 5", "handlers, 7", "closing, 23", "waiting, 1", "long-job, 2", "held, 0"})
+    @CsvSource({"arguments, 5", "handlers, 7", "closing, 23", "waiting, 1", "long-job, 2", "held, 0", "reasons, 3"})
     void theScriptEndsByItself(String name, int queueCount, Tenant tenant) throws Exception {
         Language.NODE.assumeInstalled();
         tenant.createQueue("g/dead");

@@ -20,7 +20,7 @@ class PythonClientIT {
     private static final TestNode node = new TestNode(sluice);
 
     @ParameterizedTest
-    @ValueSource(strings = {"arguments", "handlers", "closing", "patience", "lifted", "held"})
+    @ValueSource(strings = {"arguments", "handlers", "closing", "patience", "lifted", "held", "reasons"})
     void theScriptPassesAndLeavesNoMessageUnsettled(String name, Tenant tenant) throws Exception {
         Language.PYTHON.assumeInstalled();
         tenant.createQueue("g/dead");
