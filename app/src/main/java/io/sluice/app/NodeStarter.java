@@ -60,6 +60,7 @@ import io.sluice.tenantmanager.TenantManager;
 import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.tenantmanager.spi.NodeLinks;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
 import io.sluice.tenantmanager.spi.TokenSource;
 import io.vertx.core.Future;
@@ -437,7 +438,9 @@ final class NodeStarter {
         tenants.chargePages(gateway.pageMemory());
         tenants.showClients(gateway.clients());
         tenants.showTraces(gateway.traces());
-        tenants.showLinks(gateway.runLinks(groups::ledShards));
+        NodeLinks links = gateway.runLinks(groups::ledShards);
+        tenants.showLinks(links);
+        tenants.showStalls(groups::stuckQueues, links);
         tenants.showOwners();
         tenants.showCluster(config.cluster().name(), config.node().id());
         if (!ports.tcp(BrokerProtocol.KAFKA).isEmpty()

@@ -91,6 +91,7 @@ public final class ConsoleFiles {
             "pages/offset-reset.js",
             "pages/transactions.js",
             "pages/sign-on.js",
+            "pages/stalls.js",
             "pages/subscriptions.js",
             "pages/tenant.js",
             "pages/tenants.js",

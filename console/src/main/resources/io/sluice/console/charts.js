@@ -1,7 +1,7 @@
 // A line in a table cell, a bar, and a chart over time.
 
 import { html, svg } from "./lit-html.js";
-import { count, percent, time } from "./format.js";
+import { count, percent, tick, time } from "./format.js";
 
 const WIDTH = 96;
 const HEIGHT = 20;
@@ -28,7 +28,7 @@ export function bar(share, text, warns = true) {
 }
 
 const charts = new WeakMap();
-const PLAIN = { value: count, moment: time, zone: "" };
+const PLAIN = { value: count, moment: tick, zone: "" };
 
 /**
  * Lines over time in an element of its own, which lit-html leaves alone.
@@ -49,11 +49,11 @@ export function chart(element, names, data, marks = [], height = 220, shown = PL
         width: element.clientWidth || 600,
         height,
         ...(shown.zone ? { tzDate: (at) => uPlot.tzDate(new Date(at * 1000), shown.zone) } : {}),
-        padding: [12, 24, 0, 0],
+        padding: [12, shown.zone ? 24 : 48, 0, 0],
         scales: { y: { range: (u, low, high) => [0, Math.max(high * 1.1, 1)] } },
         axes: [
-          { ...axis, values: (u, ticks) => ticks.map((tick) => shown.moment(tick * 1000)), space: 90, size: 28 },
-          { ...axis, values: (u, ticks) => ticks.map((tick) => shown.value(tick)), size: 64 },
+          { ...axis, values: (u, ticks) => ticks.map((at) => shown.moment(at * 1000)), space: 110, size: 28 },
+          { ...axis, values: (u, ticks) => ticks.map((at) => shown.value(at)), size: 64 },
         ],
         series: [
           { value: (u, at) => (at == null ? "–" : time(at * 1000)) },

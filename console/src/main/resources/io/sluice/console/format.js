@@ -2,12 +2,13 @@
 
 const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
 const short = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
-const clock = new Intl.DateTimeFormat("en", {
-  hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23",
-});
-const date = new Intl.DateTimeFormat("en", {
-  year: "numeric", month: "short", day: "numeric", hour: "2-digit", minute: "2-digit", hourCycle: "h23",
-});
+const MINUTE = { hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "short" };
+const minute = new Intl.DateTimeFormat("en", MINUTE);
+const clock = new Intl.DateTimeFormat("en", { ...MINUTE, second: "2-digit" });
+const date = new Intl.DateTimeFormat("en", { ...MINUTE, year: "numeric", month: "short", day: "numeric" });
+
+/** The browser's time zone, such as Europe/Berlin. */
+export const ZONE = clock.resolvedOptions().timeZone;
 
 /** 21,200; 1.9 M */
 export function count(value) {
@@ -46,11 +47,14 @@ export function percent(share) {
   return share > 0 && share < 0.01 ? "<1 %" : `${whole.format(share * 100)} %`;
 }
 
-/** The time of day today, else with its date. */
+/** The time of day today, else with its date. It is in the browser's time zone, and names that zone. */
 export function time(iso) {
   const then = new Date(iso);
-  return Math.abs(Date.now() - then.getTime()) < 43_200_000 ? clock.format(then) : date.format(then);
+  return (then.toDateString() === new Date(Date.now()).toDateString() ? clock : date).format(then);
 }
+
+/** A time of day with its zone, for the axis of a chart. */
+export const tick = (ms) => (ms % 60_000 === 0 ? minute : clock).format(ms);
 
 /** The value of a limit, in its own unit. */
 export function limit(name, value) {

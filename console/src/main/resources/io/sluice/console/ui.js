@@ -2,6 +2,7 @@
 
 import { html, nothing } from "./lit-html.js";
 import { Problem } from "./api.js";
+import { time } from "./format.js";
 
 let changed = () => {};
 
@@ -54,6 +55,9 @@ export function loaded(entry, view) {
     ? html`<p class="problem" role="alert">${entry.problem.message}</p>`
     : html`<p class="loading">Loading…</p>`;
 }
+
+/** A time with its zone. Pointing at it shows the exact time in UTC. */
+export const moment = (iso) => html`<time datetime=${iso} title=${iso}>${time(iso)}</time>`;
 
 const TYPING_MS = 250;
 let typing;

@@ -4,6 +4,7 @@ import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.metrics.Event.Kind;
 import io.sluice.metrics.Meters;
+import io.sluice.queuegroups.api.StuckQueues;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.HeapExchange;
 import io.sluice.tenantmanager.admission.LocalTokenSource;
@@ -51,6 +52,7 @@ import io.sluice.tenantmanager.rest.monitoring.OwnerSeries;
 import io.sluice.tenantmanager.rest.rabbit.ManagementRoutes;
 import io.sluice.tenantmanager.samples.RetainingTopics;
 import io.sluice.tenantmanager.samples.Samples;
+import io.sluice.tenantmanager.samples.Stalls;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.change.ChangeRequests;
 import io.sluice.tenantmanager.service.clients.ClientQueues;
@@ -510,6 +512,11 @@ public final class TenantManager implements AutoCloseable {
     /** Makes the admin API show this node's links, which copy a stream into another tenant's queue. */
     public void showLinks(NodeLinks ofNode) {
         new LinkList(lists).serve(ofNode);
+    }
+
+    /** Makes the operator's overview name this node's stuck queues and stalled links. */
+    public void showStalls(Supplier<StuckQueues> queues, NodeLinks links) {
+        samples.reportStalls(() -> Stalls.of(queues.get(), links.stalled()));
     }
 
     /** Makes the members of the consumer groups that this node coordinates visible to the admin API. */

@@ -25,7 +25,7 @@ const EXAMPLE = {
 const OPERATORS = [
   ["Operator", (operator) => operator.name],
   ["Role", (operator) => operator.role],
-  ["Expires", ({ expires }) => html`${new Date(expires).toLocaleString()}
+  ["Expires", ({ expires }) => html`${ui.moment(expires)}
     ${Date.parse(expires) < Date.now() ? html`<strong class="bad">expired</strong>` : nothing}`],
   ["", ({ name }) => html`<button class="quiet" @click=${rotate(name)}>New token…</button>
     <button class="quiet" @click=${revoke(name)}>Revoke…</button>`],

@@ -3,18 +3,21 @@
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import { call, mayWith } from "../api.js";
-import { bytes, count, time } from "../format.js";
+import { bytes, count } from "../format.js";
 import { reload } from "../store.js";
 import * as ui from "../ui.js";
 
 /**
- * @typedef {{id: string, stored: string, bytes: number, due: string}} Scheduled
+ * @typedef {{id: string, stored: string, bytes: number, due: string, gone?: string}} Scheduled
  * @typedef {Scheduled & {owner: string, checks: number, parked: boolean}} Row
  * @typedef {{route: string, button: string, title: string, action: string, effect: string, outcome: string}} Decision
  * @typedef {[string, (row: Row) => unknown, string?]} Column
  */
 
 export const DEFERRED_STATES = [["scheduled", "Scheduled"], ["prepared", "Prepared"]];
+
+/** @param {string} state */
+export const isDeferred = (state) => DEFERRED_STATES.some(([key]) => key === state);
 
 /** @type {Record<string, Decision[]>} */
 const DECISIONS = {
@@ -34,9 +37,6 @@ const DECISIONS = {
 /** @param {string} text */
 const name = (text) => html`<bdi class="name">${text}</bdi>`;
 
-/** @param {string} iso */
-const moment = (iso) => html`<time datetime=${iso} title=${iso}>${time(iso)}</time>`;
-
 /**
  * @param {string} path of the queue
  * @param {string} address
@@ -46,7 +46,7 @@ const moment = (iso) => html`<time datetime=${iso} title=${iso}>${time(iso)}</ti
  */
 export function deferredColumns(path, address, state, content) {
   /** @type {Column[]} */
-  const own = state === "scheduled" ? [["Due", (row) => moment(row.due)]] : [
+  const own = state === "scheduled" ? [["Due", (row) => ui.moment(row.due)]] : [
     ["Owner", (row) => name(row.owner), "wide"],
     ["Checks", (row) => (row.parked ? html`<strong class="warn">parked</strong>` : count(row.checks)), "number"],
   ];
@@ -54,20 +54,23 @@ export function deferredColumns(path, address, state, content) {
   return [
     ["Id", (row) => name(row.id)],
     ...own,
-    ["Stored", (row) => moment(row.stored), "wide"],
+    ["Stored", (row) => ui.moment(row.stored), "wide"],
     ["Size", (row) => bytes(row.bytes), "number wide"],
     ...content,
-    ["", (row) => (mayDecide ? DECISIONS[state].map((each) => button(path, state, each, row.id)) : nothing)],
+    ["", (row) => row.gone ?? (mayDecide ? DECISIONS[state].map((each) => button(path, state, each, row)) : nothing)],
   ];
 }
 
-/** @param {string} path @param {string} state @param {Decision} decision @param {string} id */
-function button(path, state, { route, button: label, title, action, effect, outcome }, id) {
+/** @param {string} path @param {string} state @param {Decision} decision @param {Row} row */
+function button(path, state, { route, button: label, title, action, effect, outcome }, row) {
+  const { id } = row;
   const decide = ui.act(`${path}/${state}`, async () => {
     const text = html`The message ${name(id)} ${effect} This cannot be undone.`;
     if (!(await ui.confirm({ title, text, action, typed: undefined }))) return;
     try {
       await call("POST", `${path}/${state}/${route}`, { id });
+      // A message that a search has found stays in its list.
+      row.gone = outcome;
       ui.tell(`The message is ${outcome}.`, undefined);
     } finally {
       // After a refusal the message has left the list too.

@@ -9,7 +9,7 @@ export function finding(found, part = false) {
   const title = givenNames(found.tenant, found.title);
   return html`<section class="finding ${found.severity}">
     <div aria-live="polite">${part ? html`<h2>${title}</h2>` : html`<h1>${title}</h1>`}
-      <p>${found.detail}</p></div>
+      ${found.detail ? html`<p>${found.detail}</p>` : nothing}</div>
     ${remedies(found)}
   </section>`;
 }

@@ -3,7 +3,7 @@
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import { call, isOperator, may, mayWith } from "../api.js";
-import { limit as shown } from "../format.js";
+import { limit as shown, time, ZONE } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { givenNames } from "./names.js";
@@ -49,9 +49,6 @@ export function limitRules(tenant, limits) {
     ${ui.table(columns, tenant.limitRules ?? [], "There are no rules.")}
     ${form(tenant, limits)} ${ui.trouble(FORM)}`;
 }
-
-/** @param {string} text */
-const time = (text) => new Date(text).toLocaleString();
 
 /** @param {string} scope */
 function mayChange(scope) {
@@ -109,7 +106,8 @@ function form({ tenant, groups, keys }, limits) {
     <label>Amount <input name="amount" size="12" required pattern="[0-9]{1,16}(:[0-9]{1,16})?|unlimited"
       placeholder="100 or 100:500" title="a number, RATE:BURST, or unlimited"></label>
     <label>Mode <select name="mode"><option>enforce</option><option>observe</option></select></label>
-    <label>Until (optional) <input name="until" type="datetime-local" max="9999-12-31T00:00"></label>
+    <label>Until (optional, in ${ZONE})
+      <input name="until" type="datetime-local" max="9999-12-31T00:00"></label>
     <button ?disabled=${ui.busy(FORM)}>Set rule</button>
   </form>`;
 }

@@ -2,11 +2,11 @@
 
 import { html, nothing } from "../lit-html.js";
 import { call, changesAll, get, isOperator, openAs, withQuery } from "../api.js";
-import { bytes, count, time } from "../format.js";
-import { use } from "../store.js";
+import { bytes, count } from "../format.js";
+import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { deadLetters } from "./dead-letters.js";
-import { DEFERRED_STATES, deferredColumns } from "./deferred.js";
+import { DEFERRED_STATES, deferredColumns, isDeferred } from "./deferred.js";
 import { inPartition } from "./partitions.js";
 import { search } from "./search.js";
 
@@ -16,57 +16,96 @@ const LOOK_MS = 3_600_000;
 
 /** @param data the tenant, with the definitions of its queues */
 export function messages(data, group, queue, query, figures) {
-  const tenant = data.tenant;
-  const state = query.get("state") ?? "ready";
-  const after = query.get("after") ?? "0";
   const chosen = figures.partitionFigures?.find(({ partition }) => String(partition) === query.get("partition"));
-  const only = chosen ? `&partition=${chosen.partition}` : "";
-  const base = inPartition(`tenants/${tenant}/groups/${group}/queues/${queue}/messages`, chosen?.partition);
-  const place = figures.partitions > 1 ? [["Partition", ({ partition }) => partition, "number wide"]] : [];
-  const home = `tenants/${tenant}/groups/${group}/queues/${queue}`;
-  const isDeferred = DEFERRED_STATES.some(([key]) => key === state);
-  const path = isDeferred
-    ? withQuery(`${home}/${state}`, after === "0" ? { limit: PAGE } : { limit: PAGE, after })
-    : withQuery(base, { state, limit: PAGE, after });
-  const here = `#tenant/${tenant}/queues/${group}/${queue}`;
-  const first = `${here}?${new URLSearchParams({ state })}${only}`;
+  const home = `tenants/${data.tenant}/groups/${group}/queues/${queue}`;
   const definition = data.groups.find(({ name }) => name === group)?.queues.find(({ name }) => name === queue);
-  const states = definition?.keySyntax === "mqtt" ? [...STATES, ["retained", "Retained"]] : STATES;
+  const isStream = figures.form === "stream";
+  const state = query.get("state") ?? "ready";
+  const view = {
+    tenant: data.tenant, address: `${group}/${queue}`, figures, chosen, home, state, isStream,
+    own: inPartition(home, chosen?.partition),
+    here: `#tenant/${data.tenant}/queues/${group}/${queue}`,
+    states: definition?.keySyntax === "mqtt" ? [...STATES, ["retained", "Retained"]] : STATES,
+    newest: isStream && state === "ready" && query.get("order") === "newest",
+    after: query.get("after"),
+    dead: deadLetters(data, group, queue),
+  };
+  const path = pagePath(view);
+  const entry = use(`${path} ${view.dead.progress}`, 0, () => get(path));
+  const browse = () => list(view, entry);
+  return html`<h2>Messages${chosen ? ` of partition ${chosen.partition}` : ""}</h2>
+    ${chosen ? html`<p><a href=${view.here}>Show all partitions</a></p>` : nothing}
+    ${isOperator() || entry.problem?.status === 403
+      ? browse()
+      : search(view.own, { ...figures, ...chosen }, (found) => matches(view, found), browse)}`;
+}
+
+function pagePath({ home, own, state, newest, after }) {
+  const page = { limit: PAGE, ...(after ? { after } : {}) };
+  if (isDeferred(state)) return withQuery(`${home}/${state}`, page);
+  return newest ? withQuery(`${own}/messages/newest`, page) : withQuery(`${own}/messages`, { state, ...page });
+}
+
+/** The address of another list of this queue or partition. */
+const linkTo = ({ here, chosen }, wanted) =>
+  withQuery(here, { ...wanted, ...(chosen ? { partition: chosen.partition } : {}) });
+
+function list(view, entry) {
+  const { tenant, address, figures, chosen, home, state, newest, after, dead } = view;
   // These messages wait for the whole queue, not in a partition.
-  const tabs = [...states, ...DEFERRED_STATES.filter(([key]) => key === state || (figures[key] > 0 && !chosen))];
-  const dead = deadLetters(data, group, queue);
-  const shownColumns = isDeferred
-    ? deferredColumns(home, `${group}/${queue}`, state, contentColumns())
-    : columns([...place, ...dead.columns(state)]);
-  const entry = use(`${path} ${dead.progress}`, 0, () => get(path));
-  const fileName = `${group}-${queue}.json`;
-  const list = () => html`
+  const tabs = [...view.states, ...DEFERRED_STATES.filter(([key]) => key === state || (figures[key] > 0 && !chosen))];
+  const shownColumns = isDeferred(state)
+    ? deferredColumns(home, address, state, contentColumns())
+    : columns(view, state === "ready", dead.columns(state));
+  const first = { state, ...(newest ? { order: "newest" } : {}) };
+  return html`
     <nav class="tabs" aria-label="Messages">
       ${tabs.map(([key, text]) => html`
-        <a href="${here}?state=${key}${only}" aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
+        <a href=${linkTo(view, { state: key })} aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
     </nav>
+    ${view.isStream && state === "ready" ? order(view) : nothing}
     ${state === "ready" && !chosen ? dead.sendBack() : nothing}
-    ${changesAll() ? lookInside(tenant, `${group}/${queue}`) : nothing}
+    ${changesAll() ? lookInside(tenant, address) : nothing}
     ${ui.trouble(`${home}/${state}`)}
     ${ui.loaded(entry, (page) => html`
       ${ui.table(shownColumns, page.messages, "There is no message here.")}
       <p class="buttons">
-        ${download(fileName, page.messages)}
-        ${after === "0" ? nothing : html`<a class="button" href=${first}>From the beginning</a>`}
+        ${download(address, page.messages)}
+        ${after ? html`<a class="button" href=${linkTo(view, first)}>From the ${newest ? "newest" : "beginning"}</a>`
+          : nothing}
         ${page.next === null
           ? nothing
-          : html`<a class="button" href="${first}&after=${page.next}">Next</a>`}
+          : html`<a class="button" href=${linkTo(view, { ...first, after: page.next })}>Next</a>`}
       </p>`)}`;
-  const where = ["State", (message) => states.find(([key]) => key === message.state)?.[1], "wide"];
-  const matches = (found) => html`${ui.table(columns([where, ...place, ...dead.columns("ready")]), found, "No match.")}
-    <p class="buttons">${download(fileName, found)}</p>`;
-  return html`<h2>Messages${chosen ? ` of partition ${chosen.partition}` : ""}</h2>
-    ${chosen ? html`<p><a href=${here}>Show all partitions</a></p>` : nothing}
-    ${isOperator() || entry.problem?.status === 403 ? list() : search(base, { ...figures, ...chosen }, matches, list)}`;
 }
 
-function download(name, shown) {
+function order(view) {
+  const { newest, after, own } = view;
+  const choice = (text, isCurrent, wanted) => html`
+    <a href=${linkTo(view, { state: "ready", ...wanted })} aria-current=${isCurrent ? "true" : nothing}>${text}</a>`;
+  return html`<nav class="buttons" aria-label="Order of the messages">
+    ${choice("Oldest first", !newest, {})} ${choice("Newest first", newest, { order: "newest" })}
+    ${newest && !after ? html`<button @click=${() => reload(`${own}/messages`)}>Refresh</button>` : nothing}
+  </nav>`;
+}
+
+function matches(view, found) {
+  const label = (state) => [...view.states, ...DEFERRED_STATES].find(([key]) => key === state)?.[1];
+  const where = ["State", ({ state }) => label(state), "wide"];
+  const waiting = DEFERRED_STATES.map(([state]) => [state, found.filter((one) => one.state === state)])
+    .filter(([, rows]) => rows.length > 0);
+  const inQueue = found.filter(({ state }) => !isDeferred(state));
+  return html`${inQueue.length > 0 || waiting.length === 0
+      ? ui.table(columns(view, true, [where, ...view.dead.columns("ready")]), inQueue, "No match.")
+      : nothing}
+    ${waiting.map(([state, rows]) => html`<h3>${label(state)}</h3> ${ui.trouble(`${view.home}/${state}`)}
+      ${ui.table(deferredColumns(view.home, view.address, state, contentColumns()), rows)}`)}
+    <p class="buttons">${download(view.address, found)}</p>`;
+}
+
+function download(address, shown) {
   if (isOperator() || shown.length === 0) return nothing;
+  const name = `${address.replace("/", "-")}.json`;
   const save = () => ui.save(name, new Blob([JSON.stringify(shown, null, 2)], { type: "application/json" }));
   return html`<button @click=${save}>Download</button>
     ${shown.some(({ cut }) => cut) ? html`<span class="faint">The download truncates long bodies.</span>` : nothing}`;
@@ -90,9 +129,17 @@ function lookInside(tenant, address) {
   </details>`;
 }
 
-function columns(own) {
+/** @param placed whether the messages have positions, which are the offsets of a stream */
+function columns({ figures, isStream }, placed, own) {
+  const withOffsets = isStream && placed;
+  const partitioned = figures.partitions > 1;
+  // An offset means nothing without its partition.
+  const offset = ({ partition, position }) =>
+    html`${position} ${partitioned ? html`<div class="faint narrow note">partition&nbsp;${partition}</div>` : nothing}`;
   const always = [
-    ["Published", ({ published }) => html`<time datetime=${published} title=${published}>${time(published)}</time>`],
+    ...(partitioned ? [["Partition", ({ partition }) => partition, "number wide"]] : []),
+    ...(withOffsets ? [["Offset", offset, "number"]] : []),
+    ["Published", ({ published }) => ui.moment(published)],
     ["Delivered", (message) => times(message.deliveries), "number wide"],
     ["Failed", (message) => times(message.failures), "number wide"],
     ["Size", (message) => bytes(message.bytes), "number wide"],

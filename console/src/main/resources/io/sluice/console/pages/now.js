@@ -7,6 +7,7 @@ import { LISTED, live } from "../live.js";
 import { table } from "../ui.js";
 import { latest, tenantOf } from "./events.js";
 import { finding } from "./finding.js";
+import { stalls } from "./stalls.js";
 import { changesAll } from "../api.js";
 
 /** A row stays where it is for this long, so that it does not move away under the pointer. */
@@ -18,7 +19,10 @@ let orderedAt = 0;
 export function now() {
   const sample = live.now;
   if (!sample) return html`<p class="loading">${live.problem?.message ?? "Loading…"}</p>`;
-  return html`${finding(sample.finding)} ${totals(sample)} ${activity(sample)}
+  // The lists say more than the detail of their finding.
+  const listed = ["queue-stuck", "link-stalled"].includes(sample.finding.kind);
+  const found = listed ? { ...sample.finding, detail: "" } : sample.finding;
+  return html`${finding(found)} ${stalls(sample)} ${totals(sample)} ${activity(sample)}
     ${latest("events", "#history?show=events", [tenantOf])}`;
 }
 

@@ -35,7 +35,9 @@ const FIGURES = [
   ["inPerSecond", "In/s", (row) => count(row.inPerSecond), "wide"],
   ["outPerSecond", "Out/s", (row) => (row.uncounted && !row.outPerSecond ? "–" : count(row.outPerSecond)), "wide"],
   ["waiting", "Waiting", (row) => html`${count(row.waiting)}
-    ${row.growing ? html`<strong class="warn" title=${row.growing}>grows</strong>` : nothing}`, ""],
+    ${row.growing ? html`<strong class="warn" title=${row.growing}>grows</strong>` : nothing}
+    ${row.scheduled ? html`<div class="faint narrow note">+${count(row.scheduled)} scheduled</div>` : nothing}`, ""],
+  ["scheduled", "Scheduled", (row) => (row.waiting === undefined ? "–" : count(row.scheduled ?? 0)), "wide"],
   ["oldestWaitingMs", "Oldest", (row) => (row.oldestWaitingMs ? duration(row.oldestWaitingMs) : "–"), "wide"],
   ["unacked", "Unacked", (row) => count(row.unacked), "wide"],
   ["consumers", "Consumers", consumers, ""],

@@ -6,13 +6,14 @@ import { get, withQuery } from "../api.js";
 import { count, several } from "../format.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
+import { isDeferred } from "./deferred.js";
 import { textField } from "./fields.js";
 
 /**
  * @typedef {object} Search
  * @property {Record<string, string>} wanted
  * @property {string[]} states the parts of the queue that are left
- * @property {number} after the place in the first of them
+ * @property {number | string | undefined} after the place in the first of them
  * @property {number} total about how many messages there are
  * @property {number} examined
  * @property {number} unread
@@ -31,7 +32,7 @@ let current;
 let visit;
 
 /**
- * @param {string} path of the queue's messages
+ * @param {string} path of the queue, or of one partition
  * @param {Record<string, any>} queue with its figures
  * @param {(found: object[]) => unknown} show
  * @param {() => unknown} otherwise what is shown without a search
@@ -40,7 +41,7 @@ export function search(path, queue, show, otherwise) {
   const page = use(`search ${path}`, 0, async () => true);
   if (page !== visit) [visit, current] = [page, undefined];
   const begin = ui.act(FORM, (/** @type {Record<string, string>} */ wanted) => {
-    const blank = { after: 0, examined: 0, unread: 0, found: [], running: false, paced: false };
+    const blank = { after: undefined, examined: 0, unread: 0, found: [], running: false, paced: false };
     current = Object.values(wanted).some(Boolean) ? { wanted, ...extent(queue), ...blank } : undefined;
     return current && run(path, current);
   });
@@ -50,17 +51,22 @@ export function search(path, queue, show, otherwise) {
       ${textField("Header", "header", { hint: "NAME or NAME=VALUE" })}
       <button ?disabled=${ui.busy(FORM)}>Search</button>
     </form>
-    <p class="faint">A search reads the whole queue, and shares the tenant's delivery rate limits with
-      its consumers.</p>
+    <p class="faint">${queue.partition === undefined
+        ? "A search reads the whole queue, including its scheduled and prepared messages."
+        : "A search reads this partition. To search scheduled and prepared messages too, show all partitions."}
+      It shares the tenant's delivery rate limits with its consumers.</p>
     ${ui.trouble(FORM)} ${current ? html`${progress(path, current)} ${show(current.found)}` : otherwise()}`;
 }
 
 /** Streams and state queues still hold what their consumers have. @param {Record<string, any>} queue */
-function extent({ form, depth = 0, unacked = 0, retained = 0 }) {
-  if (form === "stream" || form === "state") return { states: ["ready"], total: depth };
+function extent(queue) {
+  const { form, partition, depth = 0, unacked = 0, retained = 0 } = queue;
   // In the order in which messages pass through them.
-  const states = ["delayed", "ready", "unacked", ...(retained ? ["retained"] : [])];
-  return { states, total: depth + unacked + retained };
+  const before = partition === undefined ? ["prepared", "scheduled"].filter((state) => queue[state] > 0) : [];
+  const waiting = before.reduce((sum, state) => sum + queue[state], depth);
+  if (form === "stream" || form === "state") return { states: [...before, "ready"], total: waiting };
+  const states = [...before, "delayed", "ready", "unacked", ...(retained ? ["retained"] : [])];
+  return { states, total: waiting + unacked + retained };
 }
 
 /** Until the end, or enough matches, or until the user stops it or leaves. @param {string} path @param {Search} at */
@@ -85,14 +91,19 @@ async function run(path, at) {
 /** Returns the wait before the next step. @param {string} path @param {Search} at @param {number} limit */
 async function step(path, at, limit) {
   const [state] = at.states;
-  const page = await get(withQuery(path, { ...at.wanted, state, after: at.after, limit })).catch((problem) => {
+  const wanted = { ...at.wanted, ...(at.after === undefined ? {} : { after: at.after }) };
+  // Among deferred messages, the limit counts those that are examined.
+  const request = isDeferred(state)
+    ? withQuery(`${path}/${state}`, { ...wanted, limit: MATCHES_AT_ONCE })
+    : withQuery(`${path}/messages`, { ...wanted, state, limit });
+  const page = await get(request).catch((problem) => {
     if (problem.status !== 429) throw problem;
   });
   if (!page) return RETRY_MS;
   at.found.push(...page.messages.map((/** @type {object} */ message) => ({ ...message, state })));
   at.examined += page.examined;
   at.unread += page.unread;
-  at.after = page.next ?? 0;
+  at.after = page.next ?? undefined;
   if (page.next === null) at.states.shift();
   return page.waitMs;
 }

@@ -47,6 +47,11 @@ public final class LinkStatusRegistry implements NodeLinks {
         return statuses.get(linkId);
     }
 
+    @Override
+    public List<LinkStatus> stalled() {
+        return statuses.values().stream().filter(link -> link.stalledMs() > 0).toList();
+    }
+
     /**
      * Returns the metric rows of up to {@code max} links from each of three rankings: the longest stalls, the latest
      * gaps, and the most lag.

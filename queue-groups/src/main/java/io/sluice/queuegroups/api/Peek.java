@@ -25,6 +25,11 @@ public record Peek(
         /** The oldest ready message of each lane, in a queue with {@code fairBy} or {@code priority}. */
         LANES,
         /** The retained messages of a topic with {@code keySyntax: mqtt}. */
-        RETAINED
+        RETAINED,
+        /**
+         * The messages of a stream, newest first. The place of each is its offset, and a page has those before
+         * {@code after}. From format version 7 on.
+         */
+        NEWEST
     }
 }

@@ -18,6 +18,9 @@ public interface QueueGroups {
     /** Returns the numbers of the shards that this node leads. Never blocks. */
     Set<Integer> ledShards();
 
+    /** Returns the stuck queues of the shards that this node leads, as of a few seconds ago. Never blocks. */
+    StuckQueues stuckQueues();
+
     /**
      * Applies a changed {@link Placement}. It opens the shards that this node now holds. It closes those that the node
      * no longer holds, and deletes their directories. The future completes when that is done. A call during that work

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.api.StuckQueues;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.UsageListener;
 import io.sluice.queuegroups.bus.BusCodecs;
@@ -113,6 +114,11 @@ public final class ShardNode implements QueueGroups {
         shards.forEach((shard, log) ->
                 statuses.add(new ShardStatus(ShardReplica.name(shard), log.leader(), log.isLeader(), log.status())));
         return statuses;
+    }
+
+    @Override
+    public StuckQueues stuckQueues() {
+        return stats.stuck().overview();
     }
 
     @Override

@@ -8,16 +8,19 @@ import static io.sluice.queuegroups.machine.Harness.publish;
 import static io.sluice.queuegroups.machine.Harness.requeue;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.Peek.Part;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +109,36 @@ class PeekTest {
             h.apply(publish(100, producer, i, false, 10, List.of(new Messages.Spec(i, "k" + i % 10, 0, 0, 8))));
         }
         assertThat(pages(Part.LANES, 3)).isEqualTo(range(1, 10));
+    }
+
+    @Test
+    void showsAStreamNewestFirstBackToItsRetention() {
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        h.queue(10, QueueOptions.DEFAULT.with(Map.of("form", "stream", "maxMessages", 3 * MANY - 4)));
+        assertThat(peek(Part.NEWEST, 0, 10)).isEmpty();
+        for (int i = 1; i <= MANY; i++) {
+            h.apply(publish(100, producer, 3L * i - 2, false, 10, plain(3L * i - 2, 3)));
+        }
+        assertThat(pages(Part.NEWEST, 100)).isEqualTo(range(5, 3 * MANY).reversed());
+        assertThat(peek(Part.NEWEST, 9, 2)).extracting(StoredMessage::peekIndex).containsExactly(8L, 7L);
+        assertThat(peek(Part.NEWEST, 2, 10)).isEmpty();
+    }
+
+    @Test
+    void fillsAPageOfNewestMessagesAcrossTheGapsOfACompactedStream() {
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        h.queue(10, QueueOptions.DEFAULT.with(Map.of("form", "stream", "compact", true)));
+        for (int i = 1; i <= 200; i++) {
+            String key = i % 37 < 2 ? "own" + i : "shared";
+            h.apply(publish(100, producer, i, false, 10, List.of(new Messages.Spec(i, key, 0, 0, 8))));
+        }
+        for (int i = 0; i < 20; i++) {
+            h.tick(60_000);
+        }
+        List<Long> kept = pages(Part.READY, 100);
+        assertThat(kept).hasSize(12);
+        assertThat(idsOf(peek(Part.NEWEST, 0, 4))).containsExactly(200L, 186L, 185L, 149L);
+        assertThat(pages(Part.NEWEST, 5)).isEqualTo(kept.reversed());
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.StuckQueues;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -159,6 +160,10 @@ final class StuckQueuesTest {
                 .hasSize(51);
         assertThat(meters.series("sluice_stuck_left_out", 50)).containsExactly(Map.entry("tenant acme", 9_951.0));
         assertThat(walk()).isGreaterThan(85);
+        assertThat(node.stuck().overview().named())
+                .hasSize(50)
+                .anyMatch(queue -> queue.address().equals("g/single"));
+        assertThat(node.stuck().overview().omittedCount()).isEqualTo(9_951);
         assertThat(node.stuck().addTo(details(10_099), 10_099).figures())
                 .as("a tenant's own metrics know every queue")
                 .containsEntry(QueueDetails.STUCK, 1L)
@@ -485,6 +490,24 @@ final class StuckQueuesTest {
 
         assertThat(having("stuck", 1)).containsExactly("q10 backend");
         assertThat(meters.series("sluice_subscription_lag", 1).values()).containsExactlyInAnyOrder(2.0, 5.0);
+    }
+
+    @Test
+    void theOverviewNamesAQueueOnceAndOnlyWhileItIsStuck() {
+        queue(10, Map.of("form", "topic", "subscriptions", Map.of("a", "#", "b", "#")));
+        publish(1, 10);
+        h.tick(2_000);
+        walk();
+        assertThat(node.stuck().overview().named()).singleElement().satisfies(queue -> {
+            assertThat(queue.address()).endsWith("/q10");
+            assertThat(List.of(queue.tenant(), queue.subscription(), queue.cause(), queue.ageMs()))
+                    .containsExactly("acme", "a", StuckQueues.Cause.UNATTENDED, 2_000L);
+        });
+        assertThat(node.stuck().overview().omittedCount()).isZero();
+
+        suspended = true;
+        walk();
+        assertThat(node.stuck().overview()).isEqualTo(new StuckQueues(List.of(), 0));
     }
 
     @Test

@@ -27,6 +27,8 @@ public record Finding(Kind kind, String title, String detail, String tenant, Str
         ZONE_RISK("zone-risk", Severity.WARNING),
         CONSUMER_HUNG("consumer-hung", Severity.WARNING),
         QUOTA_FULL("quota-full", Severity.WARNING),
+        QUEUE_STUCK("queue-stuck", Severity.WARNING),
+        LINK_STALLED("link-stalled", Severity.WARNING),
         FINE("fine", Severity.FINE);
 
         private final String label;

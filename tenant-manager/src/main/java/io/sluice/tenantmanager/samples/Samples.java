@@ -9,7 +9,9 @@ import io.vertx.core.json.JsonObject;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
@@ -46,6 +48,8 @@ public final class Samples implements AutoCloseable {
     private final ClusterSamples latest = new ClusterSamples();
     private final HeapWarnings heapWarnings = new HeapWarnings();
     private final Supplier<Optional<HeapWarning>> ownHeapWarning;
+    private final Map<String, Stalls> stallsByNode = new ConcurrentHashMap<>();
+    private volatile Supplier<Stalls> ownStalls = () -> Stalls.NONE;
     private final History recent;
     private final History day;
     private final Peaks peaks = new Peaks();
@@ -95,6 +99,10 @@ public final class Samples implements AutoCloseable {
         JsonObject message = HeapWarnings.addTo(
                 others.isEmpty() ? new JsonObject() : SampleCodec.write(cluster.self(), own), ownHeapWarning.get());
         heapWarnings.take(cluster.self(), message);
+        Stalls stalls = ownStalls.get();
+        stallsByNode.put(cluster.self(), stalls);
+        stalls.addTo(message);
+        stallsByNode.keySet().removeIf(node -> !node.equals(cluster.self()) && !others.contains(node));
         others.forEach(node -> vertx.eventBus().send(ADDRESS + node, message));
         List<TenantSample> all = latest.tenants(System.nanoTime());
         newest = new Newest(newest.number + 1, all);
@@ -109,6 +117,7 @@ public final class Samples implements AutoCloseable {
         JsonObject sample = message.body();
         latest.take(SampleCodec.node(sample), SampleCodec.samples(sample), System.nanoTime());
         heapWarnings.take(SampleCodec.node(sample), sample);
+        stallsByNode.put(SampleCodec.node(sample), Stalls.read(sample));
     }
 
     /**
@@ -121,6 +130,16 @@ public final class Samples implements AutoCloseable {
     /** @param receiver receives the summed samples once a second, on a worker thread */
     public void onSample(Consumer<List<TenantSample>> receiver) {
         listener = receiver;
+    }
+
+    /** @param ofNode returns this node's stuck queues and stalled links; it is called once a second */
+    public void reportStalls(Supplier<Stalls> ofNode) {
+        ownStalls = ofNode;
+    }
+
+    /** Returns the stuck queues and stalled links of the nodes that are alive, as of their last samples. */
+    public Stalls stalls() {
+        return Stalls.merge(List.copyOf(stallsByNode.values()));
     }
 
     /** Returns the last samples of the active tenants, sorted by name. */

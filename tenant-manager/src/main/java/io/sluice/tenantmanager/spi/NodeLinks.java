@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.spi;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,4 +11,9 @@ public interface NodeLinks {
     /** Returns the status of a link, which is at most a second old, or null if the link does not run here. */
     @Nullable
     LinkStatus status(long linkId);
+
+    /** Returns the status of each stalled link that runs here. */
+    default List<LinkStatus> stalled() {
+        return List.of();
+    }
 }

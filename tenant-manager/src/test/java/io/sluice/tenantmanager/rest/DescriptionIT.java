@@ -139,6 +139,7 @@ class DescriptionIT {
             "PATCH " + QUEUES + "/events/subscriptions/billing {'paused':true}",
             "POST " + QUEUES + "/events/subscriptions/billing/purge",
             "PUT " + QUEUES + "/history {'form':'stream','maxAgeMs':60000}",
+            "GET " + QUEUES + "/history/messages/newest?limit=1&after=z",
             "PUT " + QUEUES + "/history/subscriptions/billing/mode {'mode':'keyed'}",
             "POST " + QUEUES + "/history/subscriptions/billing/seek {'to':'earliest'}",
             "POST /tenants/acme/groups/orders/consumer-groups/reset"

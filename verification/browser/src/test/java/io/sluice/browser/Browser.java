@@ -251,6 +251,11 @@ final class Browser implements BeforeEachCallback {
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
     }
 
+    /** As somebody sees it whose system has this time zone. It lasts until the tab is closed. */
+    void zone(String id) {
+        driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", id));
+    }
+
     /** What keeps people with a disability from using the page, by the rules of WCAG 2.2 AA that axe can check. */
     List<String> barriers() {
         if (Boolean.TRUE.equals(driver.executeScript("return !window.axe"))) {

@@ -54,6 +54,7 @@ class SharingPageIT {
         assertThat(browser.text()).doesNotContain("inbox", "refuses");
         browser.fitsAPhone("sharing-owner");
 
+        seeOperatorsOverview();
         browser.toTab(readersTab);
         skip();
         browser.toTab(ownersTab);
@@ -75,6 +76,13 @@ class SharingPageIT {
         billing.createQueue("inbox/topic", "{\"form\":\"topic\"}");
         admin("PATCH", billing, "", "{'limits':{'messageBytes':1000}}");
         publish(TOO_LARGE, "order 2", TOO_LARGE);
+        var publisher = shop.connect().publisher("orders");
+        for (int i = 0; i < 7; i++) {
+            String queue = "unattended-" + i + (i == 0 ? "x".repeat(50) : "");
+            shop.createQueue("orders/" + queue, "{\"partitions\":2}");
+            publisher.publish(queue, Message.of("one")).join();
+            publisher.publish(queue, Message.of("two")).join();
+        }
     }
 
     private void publish(String... bodies) {
@@ -82,6 +90,23 @@ class SharingPageIT {
         for (String body : bodies) {
             publisher.publish("events", Message.of(body).withKey("<b>paid.1")).join();
         }
+    }
+
+    /** Other tests share the node, so their queues may be listed too. */
+    private void seeOperatorsOverview() throws IOException {
+        browser.openTab(node.http() + "/console/#token=" + node.adminToken());
+        browser.sees(
+                "The link of " + billing.name() + " from " + shop.name() + ":orders/events has copied nothing for");
+        browser.first(".stalls button").click();
+        browser.sees(shop.name() + "/orders/unattended-6 has no consumer");
+        assertThat(browser.texts(".stalls li"))
+                .filteredOn(row -> row.contains("/unattended-"))
+                .hasSize(7);
+        assertThat(browser.texts(".finding.fine")).isEmpty();
+        browser.fitsAPhone("overview-stalls");
+        assertThat(browser.barriers()).isEmpty();
+        browser.click("The link of " + billing.name());
+        browser.sees("is stalled: the target refuses");
     }
 
     private void seeIgnoredFilter() throws IOException {

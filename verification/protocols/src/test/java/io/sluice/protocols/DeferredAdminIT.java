@@ -16,6 +16,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -95,6 +96,38 @@ class DeferredAdminIT {
                         "sluice_queue_prepared" + labels + 1,
                         "sluice_queue_parked" + labels + 0,
                         "sluice_queue_oldest_prepared_age_seconds" + labels);
+    }
+
+    @Test
+    void aSearchMissesNoScheduledMessageEvenIfAStepEndsEarly() throws Exception {
+        // Two of these bodies are as much as one step decompresses.
+        byte[] plain = ("x".repeat(3 << 20) + "needle").getBytes(StandardCharsets.UTF_8);
+        Message large = Message.of("")
+                .withCompressedBody(LZ4Factory.safeInstance().fastCompressor().compress(plain), plain.length);
+        for (String id : List.of("a", "b", "c")) {
+            tenant.publisher()
+                    .defer("q", large, Deferral.afterDelay(id, HOUR_MS))
+                    .join();
+        }
+        tenant.defer(Deferral.afterDelay("other", 2 * HOUR_MS));
+
+        JsonObject first = search("text=NEEDLE");
+        JsonObject rest = search("text=NEEDLE&after=" + first.getString("next"));
+        assertThat(List.of(ids(first), ids(rest))).containsExactly(List.of("a", "b"), List.of("c"));
+        assertThat(rest.getInteger("examined")).isEqualTo(2);
+        assertThat(rest.getString("next")).isNull();
+        assertThat(asKey(account.newKey("writer", "publish:g/q"), "GET", QUEUE + "/scheduled?text=x", "")
+                        .statusCode())
+                .isEqualTo(403);
+        assertThatThrownBy(() -> account.admin("GET", QUEUE + "/scheduled?text=x", ""))
+                .hasMessageContaining("operators cannot search");
+    }
+
+    private JsonObject search(String query) {
+        return Eventually.gets(() -> {
+            HttpResponse<String> page = asKey(account.key(), "GET", QUEUE + "/scheduled?" + query, "");
+            return page.statusCode() == 200 ? new JsonObject(page.body()) : null;
+        });
     }
 
     @Test

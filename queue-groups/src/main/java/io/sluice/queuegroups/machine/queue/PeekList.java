@@ -8,6 +8,7 @@ import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.store.StableView;
 import io.sluice.queuegroups.machine.store.StateRow;
 import io.sluice.queuegroups.machine.store.StateTable;
 import io.sluice.queuegroups.machine.store.Ttl;
@@ -50,7 +51,7 @@ final class PeekList {
 
     /**
      * Returns the page from a work queue. {@code LANES} selects the first message of each lane, and {@code RETAINED}
-     * none.
+     * and {@code NEWEST} none.
      */
     List<StoredMessage> ofWorkQueue(Peek.Part part, UndeliveredMessages undelivered, Subscription subscription) {
         switch (part) {
@@ -64,7 +65,7 @@ final class PeekList {
             }
             case UNACKED -> addCheckedOut(subscription.leaseHolders());
             case LANES -> addFirstOfLanes(undelivered);
-            case RETAINED -> {}
+            case RETAINED, NEWEST -> {}
         }
         return found;
     }
@@ -91,6 +92,17 @@ final class PeekList {
             }
         }
         return found;
+    }
+
+    /** Returns the last messages of a stream before the position {@code before}, or before its end if that is 0. */
+    static List<StoredMessage> newestOf(StableView stream, DeadLetters deadLetters, Ttl ttl, long before, int max) {
+        long end = before == 0 ? stream.end() : Math.min(before, stream.end());
+        long start = stream.startOfLast(max, end);
+        PeekList page = new PeekList(deadLetters, ttl, start - 1, max);
+        stream.visit(start, run -> page.addByPosition(run, DeliveryAttempts.NONE));
+        return page.found.reversed().stream()
+                .filter(message -> message.peekIndex() < end)
+                .toList();
     }
 
     /**

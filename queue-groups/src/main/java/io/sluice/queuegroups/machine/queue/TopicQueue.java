@@ -487,6 +487,13 @@ public final class TopicQueue implements Queue {
     public List<StoredMessage> peek(Peek.Part part, long after, int max) {
         if (retainedMessages != null && part == Peek.Part.RETAINED) {
             return PeekList.ofTable(retainedMessages.table(), after, max);
+        } else if (part == Peek.Part.NEWEST && definition().isStream()) {
+            return PeekList.newestOf(
+                    subscriptions.openUnfilteredList().ready.stable(),
+                    deadLetters,
+                    definition().ttl(),
+                    after,
+                    max);
         }
         return new PeekList(deadLetters, definition().ttl(), after, max)
                 .ofTopic(part, lists.allForChange(), subscriptions());

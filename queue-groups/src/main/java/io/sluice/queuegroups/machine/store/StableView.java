@@ -43,6 +43,37 @@ public record StableView(MessageList list) {
     }
 
     /**
+     * Returns the greatest position that has {@code count} stable messages between itself and {@code end}, or the head
+     * of the list if there are fewer. Only a list with gaps needs a search.
+     */
+    public long startOfLast(int count, long end) {
+        long low = list.headPosition();
+        long high = end - count;
+        for (long probe = high; low < high; probe = (low + high + 1) >>> 1) {
+            if (hasAtLeast(count, probe, end)) {
+                low = probe;
+            } else {
+                high = probe - 1;
+            }
+        }
+        return low;
+    }
+
+    private boolean hasAtLeast(int count, long from, long end) {
+        RunFinder finder = new RunFinder(list);
+        long missingCount = count;
+        for (long position = from; missingCount > 0; ) {
+            Run run = stablePart(finder.at(position));
+            if (run == null || Math.max(position, run.position()) >= Math.min(end, run.endPosition())) {
+                return false;
+            }
+            missingCount -= Math.min(end, run.endPosition()) - Math.max(position, run.position());
+            position = run.endPosition();
+        }
+        return true;
+    }
+
+    /**
      * Returns the position of the last stable message, or the head of the list if there is none. The result can be less
      * than {@code end() - 1}, because removed messages leave gaps.
      */

@@ -158,6 +158,7 @@ final class BacklogWalk {
         private final Shortlist queues = node.stuck().queueShortlist(leftOut);
         private final Shortlist subscriptions = node.stuck().subscriptionShortlist(leftOut);
         private final LongSet stuckIds = new LongOpenHashSet();
+        private final StuckQueueList stuckQueues = new StuckQueueList();
         private final LongSet unattendedIds = new LongOpenHashSet();
         private final Map<Long, Long> hungCounts = new HashMap<>();
         private final Map<Long, Long> parkedCounts = new HashMap<>();
@@ -300,9 +301,8 @@ final class BacklogWalk {
         }
 
         private void list(StuckItem item) {
-            if (item.signs().stuck()) {
-                stuckIds.add(item.key().queueId());
-            }
+            boolean isFirstStuck =
+                    item.signs().stuck() && stuckIds.add(item.key().queueId());
             if (item.signs().unattended()) {
                 unattendedIds.add(item.key().queueId());
             }
@@ -310,6 +310,9 @@ final class BacklogWalk {
                 return;
             }
             (item.subscription() == null ? queues : subscriptions).add(item);
+            if (isFirstStuck) {
+                stuckQueues.add(item);
+            }
             if (item.signs().hungMs() > 0
                     && hungCounts.merge(item.tenantId(), 1L, Long::sum) <= MAX_HUNG_EVENTS_OF_A_TENANT) {
                 node.stuck().reportHung(item);
@@ -348,7 +351,13 @@ final class BacklogWalk {
             marks = newMarks;
             hung.endWalk(nowMs);
             return new StuckItems.Found(
-                    queues.best(), subscriptions.best(), leftOut, stuckIds, unattendedIds, hungCounts);
+                    queues.best(),
+                    subscriptions.best(),
+                    leftOut,
+                    stuckIds,
+                    unattendedIds,
+                    hungCounts,
+                    stuckQueues.result());
         }
     }
 }

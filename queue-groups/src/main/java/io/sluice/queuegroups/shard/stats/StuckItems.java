@@ -7,6 +7,7 @@ import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.GroupFloor;
 import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.StuckQueues;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.shard.stats.StuckItem.Key;
 import it.unimi.dsi.fastutil.longs.LongSet;
@@ -57,7 +58,8 @@ public final class StuckItems {
             Map<Long, Long> leftOut,
             LongSet stuckIds,
             LongSet unattendedIds,
-            Map<Long, Long> hungCounts) {}
+            Map<Long, Long> hungCounts,
+            StuckQueues overview) {}
 
     StuckItems(TenantLookup tenants, Events events) {
         this.events = events;
@@ -83,6 +85,14 @@ public final class StuckItems {
             count += found.hungCounts.getOrDefault(tenantId, 0L);
         }
         return count;
+    }
+
+    /** Returns the stuck queues that the last walk of each shard found. */
+    public StuckQueues overview() {
+        List<StuckQueues> all = byShard.values().stream().map(Found::overview).toList();
+        return new StuckQueues(
+                all.stream().flatMap(each -> each.named().stream()).toList(),
+                all.stream().mapToLong(StuckQueues::omittedCount).sum());
     }
 
     void reportHung(StuckItem item) {

@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.samples.Column;
 import io.sluice.tenantmanager.samples.Finding;
 import io.sluice.tenantmanager.samples.FullQuotas;
 import io.sluice.tenantmanager.samples.Samples;
+import io.sluice.tenantmanager.samples.Stalls;
 import io.sluice.tenantmanager.samples.TenantSample;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.vertx.core.buffer.Buffer;
@@ -107,10 +108,12 @@ public final class OverviewHandlers {
             double share = written == 0 ? 0 : tenant.logBytesPerSecond() / written;
             rows.add((recent ? withRecent(tenant) : row(tenant)).put("logShare", Views.rounded(share)));
         }
-        return new JsonObject()
+        Stalls stalls = samples.stalls();
+        Finding found = orZoneRisk(orOfTenants(samples.finding(tenants), tenants));
+        return stalls.addTo(new JsonObject())
                 .put("time", Views.time(cluster.nowMs()))
                 .put("node", cluster.self())
-                .put("finding", finding(orZoneRisk(orOfTenants(samples.finding(tenants), tenants))))
+                .put("finding", finding(stalls.finding().map(found::orWorse).orElse(found)))
                 .put("nodes", Views.array(cluster.nodes(), OperatorHandlers::node))
                 .put("shards", Views.array(cluster.shards(), OperatorHandlers::shard))
                 .put("total", total(tenants))

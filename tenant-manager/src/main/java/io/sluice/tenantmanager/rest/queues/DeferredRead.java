@@ -5,6 +5,7 @@ import io.sluice.protocol.Partitioner;
 import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.rest.request.Views;
@@ -36,6 +37,7 @@ final class DeferredRead implements PageSource {
 
     private DeferredPage.Cursor next = DeferredPage.Cursor.START;
 
+    /** @param query asks for whole bodies if and only if it serves a search */
     DeferredRead(DataShards shards, GroupRecord home, DeferredPage.Query query, boolean showsContent) {
         this.shards = shards;
         this.home = home;
@@ -45,9 +47,27 @@ final class DeferredRead implements PageSource {
 
     @Override
     public Future<PeekedMessages> read() {
-        return shards.ask(home.shard(), ShardQuestion.DEFERRED, query)
+        return read(query);
+    }
+
+    /**
+     * Only the shard can give a cursor, so a search cannot end within a page. If one step cannot examine the whole
+     * page, this reads a shorter one.
+     */
+    private Future<PeekedMessages> read(DeferredPage.Query asked) {
+        return shards.ask(home.shard(), ShardQuestion.DEFERRED, asked)
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .map(this::take);
+                .compose(page -> {
+                    List<ByteBuffer> contents = page.items().stream()
+                            .map(DeferredPage.Item::content)
+                            .toList();
+                    int count = asked.whole() ? MessageSearch.countForOneStep(contents) : contents.size();
+                    QueueId queue = new QueueId(asked.groupId(), asked.queueId());
+                    return count == contents.size()
+                            ? Future.succeededFuture(take(page))
+                            : read(DeferredPage.Query.of(
+                                    asked.tenantId(), queue, asked.part(), asked.after(), count, /* whole= */ true));
+                });
     }
 
     private PeekedMessages take(DeferredPage page) {

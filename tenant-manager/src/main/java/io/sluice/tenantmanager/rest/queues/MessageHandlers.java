@@ -3,6 +3,8 @@ package io.sluice.tenantmanager.rest.queues;
 import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
@@ -14,6 +16,7 @@ import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.Declined;
@@ -51,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageHandlers {
     private static final int DEFAULT_MESSAGES = 20;
+    private static final int PARTITIONS_PER_OPERATION = 10;
     /**
      * How long a client may take to read a page that exceeds the memory limit, while another request waits for the
      * loan.
@@ -84,6 +88,7 @@ public final class MessageHandlers {
 
     public void addTo(Map<String, Consumer<Request>> handlers) {
         handlers.put("peek", this::peek);
+        handlers.put("peekNewest", this::peekNewest);
         handlers.put("listScheduled", request -> listDeferred(request, DeferredPage.Part.SCHEDULED));
         handlers.put("listPrepared", request -> listDeferred(request, DeferredPage.Part.PREPARED));
         handlers.put("listSchedules", this::listSchedules);
@@ -110,8 +115,44 @@ public final class MessageHandlers {
         DeferredPage.Cursor after = cursor(request);
         int limit = request.intParameter("limit", DEFAULT_MESSAGES);
         QueueId queue = new QueueId(at.group().id(), at.queue().id());
-        DeferredPage.Query query = DeferredPage.Query.of(at.tenant().id(), queue, part, after, limit, false);
+        boolean whole = isSearch(request);
+        DeferredPage.Query query = DeferredPage.Query.of(at.tenant().id(), queue, part, after, limit, whole);
         start(request, at, limit, () -> new DeferredRead(shards, at.group(), query, showsContent(request)));
+    }
+
+    private void peekNewest(Request request) {
+        QueuePath at = QueuePath.find(state, request);
+        if (!state.has(FormatFeature.RESUME_TRAILS)) {
+            throw Declined.invalid(
+                    "",
+                    "showing the newest messages first needs format version " + FormatFeature.RESUME_TRAILS.since()
+                            + ": " + FormatVersion.REMEDY);
+        } else if (at.queue().form() != GroupForm.STREAM) {
+            throw Declined.invalid(
+                    "",
+                    "queue " + at.address()
+                            + " is not a stream, so its messages have no offsets: browse it oldest first, without /newest");
+        }
+        long[] cursor = NewestRead.parseCursor(request.parameter("after", ""));
+        int limit = request.intParameter("limit", DEFAULT_MESSAGES);
+        long tenantId = at.tenant().id();
+        List<QueuePart> parts = at.parts();
+        start(request, at, limit, () -> {
+            if (showsContent(request) && parts.size() >= PARTITIONS_PER_OPERATION) {
+                admission.gate(tenantId).chargeOperations(parts.size() / PARTITIONS_PER_OPERATION);
+            }
+            return new NewestRead(shards, tenantId, parts, cursor, limit, showsContent(request));
+        });
+    }
+
+    /** @throws Declined if an operator searches, since the matches would reveal contents */
+    private static boolean isSearch(Request request) {
+        boolean isSearch = MessageSearch.of(request) != null;
+        if (isSearch && !showsContent(request)) {
+            throw new Declined(Problem.forbidden(
+                    "operators cannot search message keys, headers or bodies: use an API key that may consume"));
+        }
+        return isSearch;
     }
 
     private static boolean showsContent(Request request) {
@@ -122,14 +163,9 @@ public final class MessageHandlers {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = request.group(tenant);
         PageQuery query = new PageQuery(
-                request.longParameter("after", 0),
-                request.intParameter("limit", DEFAULT_MESSAGES),
-                MessageSearch.of(request) != null);
+                request.longParameter("after", 0), request.intParameter("limit", DEFAULT_MESSAGES), isSearch(request));
         QueueRecord defined = group.queues().get(request.path("queue"));
-        if (query.isSearch && request.caller().isOperator()) {
-            request.refuse(Problem.forbidden(
-                    "operators cannot search message keys, headers or bodies: use an API key that may consume"));
-        } else if (defined != null) {
+        if (defined != null) {
             peek(request, new QueuePath(tenant, group, defined, request.path("group")), query);
         } else {
             peekTemporary(request, tenant, group, query);

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.queues;
 
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.queuegroups.api.InspectedMessage;
@@ -59,6 +60,18 @@ final class MessageSearch {
         return (key + header + text).isEmpty() ? null : new MessageSearch(key, header, text);
     }
 
+    /** Returns how many of these messages a step examines, even if it must decompress them all. */
+    static int countForOneStep(List<ByteBuffer> messages) {
+        int count = 0;
+        for (long bytes = 0; count < messages.size() && bytes < MAX_DECOMPRESSED_BYTES; count++) {
+            ByteBuffer message = messages.get(count);
+            if ((MessageFormat.flags(message, 0) & MessageFormat.COMPRESSED_LZ4) != 0) {
+                bytes += Math.max(0, MessageFormat.uncompressedBytes(message, 0));
+            }
+        }
+        return count;
+    }
+
     /** Returns the first matches, and the cursor of the next step. */
     PeekedMessages filter(PeekedMessages read, int maxCount) {
         List<InspectedMessage> found = new ArrayList<>();
@@ -96,7 +109,9 @@ final class MessageSearch {
         if (!(key.isEmpty() || key.equals(ownKey)) || !(header.isEmpty() || hasHeader(headers))) {
             return false;
         }
+        Deferral deferral = Deferral.of(message, 0);
         if (text.isIn(ownKey)
+                || (deferral != null && text.isIn(deferral.id()))
                 || headers.entrySet().stream().anyMatch(each -> text.isIn(each.getKey() + "=" + each.getValue()))) {
             return true;
         }
