@@ -56,6 +56,7 @@ public final class ConsoleFiles {
             "pages/document.js",
             "pages/encryption.js",
             "pages/expiry.js",
+            "pages/failures.js",
             "pages/fields.js",
             "pages/format-version.js",
             "pages/heap.js",

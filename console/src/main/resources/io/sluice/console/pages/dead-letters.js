@@ -5,10 +5,10 @@ import { call, get, mayWith, Problem } from "../api.js";
 import { count, several } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
+import { CAUSES } from "./failures.js";
 import { inPartition } from "./partitions.js";
 import { givenNames } from "./names.js";
 
-const REASONS = { failed: "failed", discarded: "discarded by a consumer", overflow: "the queue was full" };
 const STAYS = "The message did not go back: its queue is full or deleted, or it no longer waits here.";
 
 /** The addresses of the queues that take dead letters. @param groups of a tenant, with their queues */
@@ -27,6 +27,8 @@ export function deadLetters({ tenant, groups }, group, queue) {
     .every(({ name }) => mayWith("manage", `${group}/${name}`));
   const { redrive } = use(path, 1_000).data ?? {};
   return {
+    takesDeadLetters: true,
+    maySend,
     // Changes while messages go back, so that their list is loaded again.
     progress: redrive && `${redrive.moved} ${redrive.running}`,
     sendBack: () => (maySend ? sendAllBack(path) : html`<p class="faint">
@@ -40,7 +42,7 @@ export function deadLetters({ tenant, groups }, group, queue) {
 
 function cameFrom(tenant, { queue, subscription, reason, time }) {
   const source = givenNames(tenant, queue || "a deleted queue") + (subscription ? `/${subscription}` : "");
-  return html`<time datetime=${time} title=${time}>${source}: ${REASONS[reason]}</time>`;
+  return html`<time datetime=${time} title=${time}>${source}: ${CAUSES[reason] ?? reason}</time>`;
 }
 
 /** Something that is done with the messages, after a question. */

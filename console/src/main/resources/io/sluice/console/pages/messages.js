@@ -7,10 +7,12 @@ import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { deadLetters } from "./dead-letters.js";
 import { DEFERRED_STATES, deferredColumns, isDeferred } from "./deferred.js";
+import { failureColumns, failureGroups } from "./failures.js";
 import { inPartition } from "./partitions.js";
 import { search } from "./search.js";
 
 const STATES = [["ready", "Ready"], ["delayed", "Delayed"], ["unacked", "Unacked"]];
+const BY_REASON = "reasons";
 const PAGE = 25;
 const LOOK_MS = 3_600_000;
 
@@ -42,6 +44,7 @@ export function messages(data, group, queue, query, figures) {
 
 function pagePath({ home, own, state, newest, after }) {
   const page = { limit: PAGE, ...(after ? { after } : {}) };
+  if (state === BY_REASON) return `${home}/failures`;
   if (isDeferred(state)) return withQuery(`${home}/${state}`, page);
   return newest ? withQuery(`${own}/messages/newest`, page) : withQuery(`${own}/messages`, { state, ...page });
 }
@@ -51,32 +54,40 @@ const linkTo = ({ here, chosen }, wanted) =>
   withQuery(here, { ...wanted, ...(chosen ? { partition: chosen.partition } : {}) });
 
 function list(view, entry) {
-  const { tenant, address, figures, chosen, home, state, newest, after, dead } = view;
-  // These messages wait for the whole queue, not in a partition.
-  const tabs = [...view.states, ...DEFERRED_STATES.filter(([key]) => key === state || (figures[key] > 0 && !chosen))];
-  const shownColumns = isDeferred(state)
-    ? deferredColumns(home, address, state, contentColumns())
-    : columns(view, state === "ready", dead.columns(state));
-  const first = { state, ...(newest ? { order: "newest" } : {}) };
+  const { tenant, address, figures, chosen, home, state, dead } = view;
+  const byReason = dead.takesDeadLetters && figures.form === "work" && !chosen;
+  const tabs = [
+    ...view.states,
+    ...(byReason ? [[BY_REASON, "By reason"]] : []),
+    // These messages wait for the whole queue, not in a partition.
+    ...DEFERRED_STATES.filter(([key]) => key === state || (figures[key] > 0 && !chosen)),
+  ];
+  const place = { tenant, path: home, depth: figures.depth, maySend: dead.maySend };
   return html`
     <nav class="tabs" aria-label="Messages">
       ${tabs.map(([key, text]) => html`
         <a href=${linkTo(view, { state: key })} aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
     </nav>
     ${view.isStream && state === "ready" ? order(view) : nothing}
-    ${state === "ready" && !chosen ? dead.sendBack() : nothing}
+    ${["ready", BY_REASON].includes(state) && !chosen ? dead.sendBack() : nothing}
     ${changesAll() ? lookInside(tenant, address) : nothing}
     ${ui.trouble(`${home}/${state}`)}
-    ${ui.loaded(entry, (page) => html`
-      ${ui.table(shownColumns, page.messages, "There is no message here.")}
-      <p class="buttons">
-        ${download(address, page.messages)}
-        ${after ? html`<a class="button" href=${linkTo(view, first)}>From the ${newest ? "newest" : "beginning"}</a>`
-          : nothing}
-        ${page.next === null
-          ? nothing
-          : html`<a class="button" href=${linkTo(view, { ...first, after: page.next })}>Next</a>`}
-      </p>`)}`;
+    ${ui.loaded(entry, (page) => (state === BY_REASON ? failureGroups(place, page) : pageOf(view, page)))}`;
+}
+
+function pageOf(view, { messages: rows, next }) {
+  const { address, home, state, newest, after, dead } = view;
+  const shownColumns = isDeferred(state)
+    ? deferredColumns(home, address, state, contentColumns())
+    : columns(view, state === "ready", [...failureColumns(rows), ...dead.columns(state)]);
+  const first = { state, ...(newest ? { order: "newest" } : {}) };
+  const button = (text, wanted) => html`<a class="button" href=${linkTo(view, wanted)}>${text}</a>`;
+  return html`${ui.table(shownColumns, rows, "There is no message here.")}
+    <p class="buttons">
+      ${download(address, rows)}
+      ${after ? button(newest ? "From the newest" : "From the beginning", first) : nothing}
+      ${next === null ? nothing : button("Next", { ...first, after: next })}
+    </p>`;
 }
 
 function order(view) {
@@ -95,8 +106,9 @@ function matches(view, found) {
   const waiting = DEFERRED_STATES.map(([state]) => [state, found.filter((one) => one.state === state)])
     .filter(([, rows]) => rows.length > 0);
   const inQueue = found.filter(({ state }) => !isDeferred(state));
+  const own = [where, ...failureColumns(inQueue), ...view.dead.columns("ready")];
   return html`${inQueue.length > 0 || waiting.length === 0
-      ? ui.table(columns(view, true, [where, ...view.dead.columns("ready")]), inQueue, "No match.")
+      ? ui.table(columns(view, true, own), inQueue, "No match.")
       : nothing}
     ${waiting.map(([state, rows]) => html`<h3>${label(state)}</h3> ${ui.trouble(`${view.home}/${state}`)}
       ${ui.table(deferredColumns(view.home, view.address, state, contentColumns()), rows)}`)}

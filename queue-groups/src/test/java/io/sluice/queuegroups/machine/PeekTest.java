@@ -126,19 +126,22 @@ class PeekTest {
 
     @Test
     void fillsAPageOfNewestMessagesAcrossTheGapsOfACompactedStream() {
-        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
-        h.queue(10, QueueOptions.DEFAULT.with(Map.of("form", "stream", "compact", true)));
+        CompactedStream stream = new CompactedStream();
         for (int i = 1; i <= 200; i++) {
-            String key = i % 37 < 2 ? "own" + i : "shared";
-            h.apply(publish(100, producer, i, false, 10, List.of(new Messages.Spec(i, key, 0, 0, 8))));
+            stream.send(i % 37 < 2 ? "own" + i : "shared");
         }
-        for (int i = 0; i < 20; i++) {
-            h.tick(60_000);
+        stream.compactAfter(3_600_000);
+        List<Long> kept = stream.offsets().reversed();
+        assertThat(kept).hasSize(12).startsWith(200L, 186L, 185L, 149L);
+        for (long before = 1; before <= 202; before++) {
+            long end = before;
+            assertThat(stream.queue().peek(Part.NEWEST, end, 4))
+                    .extracting(StoredMessage::peekIndex)
+                    .isEqualTo(kept.stream()
+                            .filter(offset -> offset < end)
+                            .limit(4)
+                            .toList());
         }
-        List<Long> kept = pages(Part.READY, 100);
-        assertThat(kept).hasSize(12);
-        assertThat(idsOf(peek(Part.NEWEST, 0, 4))).containsExactly(200L, 186L, 185L, 149L);
-        assertThat(pages(Part.NEWEST, 5)).isEqualTo(kept.reversed());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.sluice.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.client.ConsumerOptions;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Deferral;
@@ -11,6 +12,7 @@ import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import io.sluice.testsupport.Eventually;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -131,6 +133,44 @@ class MessagesPageIT {
         shop.createQueue("orders/jobs");
         assertThatThrownBy(() -> node.admin("GET", queues + "jobs/messages/newest", ""))
                 .hasMessageContaining("not a stream");
+    }
+
+    @Test
+    void deadLettersSayWhyTheyFailedAndGoBackByReason() throws Exception {
+        shop.createQueue("orders/dead");
+        shop.createQueue("orders/jobs", "{\"deadLetterQueue\":\"dead\",\"partitions\":2}");
+        var client = shop.connect();
+        String longReason = MARKUP + " \u202Eright to left " + "W".repeat(600);
+        var consumer = client.consumer("orders/jobs", ConsumerOptions.DEFAULT, delivery -> {
+            String body = new String(delivery.body(), StandardCharsets.UTF_8);
+            delivery.discard(body.startsWith("order") ? "IOException: " + body + " is locked" : longReason);
+        });
+        var publisher = client.publisher("orders");
+        List.of("order 1", "other", "order 22", "order 333")
+                .forEach(body -> publisher.publish("jobs", Message.of(body)).join());
+        String queues = "/v1/tenants/" + shop.name() + "/groups/orders/queues/";
+        Eventually.gets(() -> node.admin("GET", queues + "dead", "").contains("\"depth\":4"));
+        consumer.close();
+        openQueues();
+        browser.click("orders/dead");
+        browser.sees("IOException: order 22 is locked");
+        assertThat(browser.text()).contains(MARKUP).containsPattern("GMT\\+5:30, consumer \\S");
+        browser.fitsAPhone("dead-letters");
+
+        browser.click("By reason");
+        browser.sees("Examined all 4 messages");
+        assertThat(browser.texts("td.number")).containsExactly("3", "1");
+        assertThat(browser.text()).contains("IOException: order # is locked", "jobs: discarded by a consumer");
+        browser.first("td summary").click();
+        browser.fitsAPhone("dead-letters-by-reason");
+        assertThat(browser.barriers()).isEmpty();
+        browser.click("Send back…");
+        browser.sees("Send 3 messages back?");
+        browser.agree();
+        browser.sees("3 messages went back");
+        browser.sees("Examined all 1 message.");
+        Eventually.gets(() -> node.admin("GET", queues + "jobs", "").contains("\"depth\":3"));
+        assertThat(browser.texts("main img")).isEmpty();
     }
 
     private static List<String> bodies() {

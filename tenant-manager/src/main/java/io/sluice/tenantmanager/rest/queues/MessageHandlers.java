@@ -122,16 +122,14 @@ public final class MessageHandlers {
 
     private void peekNewest(Request request) {
         QueuePath at = QueuePath.find(state, request);
-        if (!state.has(FormatFeature.RESUME_TRAILS)) {
+        if (!state.has(FormatFeature.NEWEST_FIRST)) {
             throw Declined.invalid(
                     "",
-                    "showing the newest messages first needs format version " + FormatFeature.RESUME_TRAILS.since()
+                    "showing the newest messages first needs format version " + FormatFeature.NEWEST_FIRST.since()
                             + ": " + FormatVersion.REMEDY);
         } else if (at.queue().form() != GroupForm.STREAM) {
             throw Declined.invalid(
-                    "",
-                    "queue " + at.address()
-                            + " is not a stream, so its messages have no offsets: browse it oldest first, without /newest");
+                    "", "queue " + at.address() + " is not a stream: browse it oldest first, without /newest");
         }
         long[] cursor = NewestRead.parseCursor(request.parameter("after", ""));
         int limit = request.intParameter("limit", DEFAULT_MESSAGES);
