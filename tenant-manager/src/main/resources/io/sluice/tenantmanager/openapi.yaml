@@ -1352,27 +1352,41 @@ paths:
             type: integer
             format: int64
             minimum: 0
-        - name: key
-          in: query
-          description: Searches for messages with exactly this message key.
-          schema:
-            type: string
-            maxLength: 1024
-        - name: header
-          in: query
-          description: Searches for messages with this header, as `NAME` or `NAME=VALUE`.
-          schema:
-            type: string
-            maxLength: 1024
-        - name: text
-          in: query
-          description: Searches message keys, headers and whole bodies for this text, ignoring case.
-          schema:
-            type: string
-            maxLength: 1024
+        - $ref: "#/components/parameters/SearchKey"
+        - $ref: "#/components/parameters/SearchHeader"
+        - $ref: "#/components/parameters/SearchText"
       responses:
         "200":
           $ref: "#/components/responses/MessagePage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/messages/newest:
+    get:
+      operationId: peekNewest
+      x-permission: consume
+      summary: Browse the messages of a stream without consuming them, newest first; needs format version 7
+      description: >-
+        The rules of `…/messages` apply to content, rate limits and sizes. The `position` of a message is its offset.
+        Partitions are merged by publish time, and each 10 of them count as one more operation. Later pages do not
+        show messages that were published after the first page.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/GroupOrPartition"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DeferredLimit"
+        - name: after
+          in: query
+          description: The `next` of the previous page.
+          schema:
+            type: string
+            maxLength: 3400
+      responses:
+        "200":
+          description: One page.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/NewestPage"
         default:
           $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/history:
@@ -1566,13 +1580,17 @@ paths:
       summary: List the scheduled messages of a queue by due time, a page at a time; needs format version 6
       description: >-
         The rules of `…/messages` apply to content, rate limits and sizes. The operator sees ids and owners, but no
-        message keys, headers or bodies. Continue until `next` is null, even after an empty page.
+        message keys, headers or bodies. Continue until `next` is null, even after an empty page. With `key`,
+        `header` or `text`, the request is one step of a search, which examines up to `limit` messages.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DeferredLimit"
         - $ref: "#/components/parameters/AfterDeferred"
+        - $ref: "#/components/parameters/SearchKey"
+        - $ref: "#/components/parameters/SearchHeader"
+        - $ref: "#/components/parameters/SearchText"
       responses:
         "200":
           $ref: "#/components/responses/DeferredPage"
@@ -1716,13 +1734,17 @@ paths:
       summary: List the prepared messages of a queue, oldest first, a page at a time; needs format version 6
       description: >-
         The rules of `…/messages` apply to content, rate limits and sizes. The operator sees ids and owners, but no
-        message keys, headers or bodies. Continue until `next` is null, even after an empty page.
+        message keys, headers or bodies. Continue until `next` is null, even after an empty page. With `key`,
+        `header` or `text`, the request is one step of a search, which examines up to `limit` messages.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Group"
         - $ref: "#/components/parameters/Queue"
         - $ref: "#/components/parameters/DeferredLimit"
         - $ref: "#/components/parameters/AfterDeferred"
+        - $ref: "#/components/parameters/SearchKey"
+        - $ref: "#/components/parameters/SearchHeader"
+        - $ref: "#/components/parameters/SearchText"
       responses:
         "200":
           $ref: "#/components/responses/DeferredPage"
@@ -2447,7 +2469,7 @@ paths:
           schema:
             type: string
             enum: [queue, depth, waiting, oldestAgeMs, oldestWaitingMs, inPerSecond, outPerSecond, unacked, consumers,
-                   bytes, deadLettered, activity]
+                   bytes, deadLettered, activity, scheduled]
         - name: activity
           in: query
           description: Only queues with this activity.
@@ -3294,6 +3316,27 @@ components:
         type: integer
         format: int64
         minimum: 0
+    SearchKey:
+      name: key
+      in: query
+      description: Searches for messages with exactly this message key.
+      schema:
+        type: string
+        maxLength: 1024
+    SearchHeader:
+      name: header
+      in: query
+      description: Searches for messages with this header, as `NAME` or `NAME=VALUE`.
+      schema:
+        type: string
+        maxLength: 1024
+    SearchText:
+      name: text
+      in: query
+      description: Searches message keys, headers, whole bodies and the ids of deferred messages, ignoring case.
+      schema:
+        type: string
+        maxLength: 1024
     AfterDeferred:
       name: after
       in: query
@@ -7920,6 +7963,18 @@ components:
           type: [integer, "null"]
           format: int64
           description: "`after` for the next page; null at the end."
+    NewestPage:
+      type: object
+      additionalProperties: true
+      required: [messages, next]
+      properties:
+        messages:
+          type: array
+          items:
+            $ref: "#/components/schemas/StoredMessage"
+        next:
+          type: [string, "null"]
+          description: "`after` for the next page; null at the end."
     DeadLetter:
       description: The origin of a message in a dead-letter queue.
       type: object
@@ -8033,6 +8088,20 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/DeferredMessage"
+        examined:
+          type: integer
+          format: int64
+          description: In a search, the number of messages that this step examined.
+        unread:
+          type: integer
+          format: int64
+          description: >-
+            The number of examined messages whose compressed body was not searched, because it is damaged or exceeds 4
+            MiB.
+        waitMs:
+          type: integer
+          format: int64
+          description: In a search, the time until the tenant's rate limits allow the next step.
         next:
           type: [string, "null"]
     DeferredMessage:
@@ -8125,7 +8194,7 @@ components:
         position:
           type: integer
           format: int64
-          description: Identifies a ready message, for a redrive or a discard.
+          description: Identifies a ready message, for a redrive or a discard. In a stream, it is the offset.
         partition:
           type: integer
           format: int64
@@ -8998,6 +9067,8 @@ components:
             - zone-risk
             - quota-full
             - consumer-hung
+            - queue-stuck
+            - link-stalled
             - fine
         severity:
           type: string
@@ -9086,6 +9157,46 @@ components:
           type: integer
           format: int64
           description: All tenants, quiet ones included.
+        stuckQueues:
+          $ref: "#/components/schemas/Stalls"
+        stalledLinks:
+          $ref: "#/components/schemas/Stalls"
+    Stalls:
+      description: The stuck queues, or the stalled links, of all tenants.
+      type: object
+      additionalProperties: true
+      required: [count, named]
+      properties:
+        count:
+          type: integer
+          format: int64
+          description: Includes those that are not named. Among these, a queue with partitions can count once per shard.
+        named:
+          description: At most 50. The oldest of each tenant come first, then the second oldest of each, and so on.
+          type: array
+          items:
+            $ref: "#/components/schemas/Stall"
+    Stall:
+      type: object
+      additionalProperties: true
+      required: [tenant, name, ageMs]
+      properties:
+        tenant:
+          type: string
+        name:
+          type: string
+          description: "`GROUP/QUEUE` of a queue, or `OWNER:GROUP/QUEUE` of a link's source."
+        ageMs:
+          type: integer
+          format: int64
+          description: The time without progress of a link or a hung consumer, or else the age of the oldest message.
+        cause:
+          type: string
+          description: Why a queue is stuck.
+          x-extensible-enum: [unattended, hung, old]
+        subscription:
+          type: string
+          description: The queue's first stuck subscription, if it has one.
     History:
       type: object
       additionalProperties: true
