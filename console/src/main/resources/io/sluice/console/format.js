@@ -43,6 +43,13 @@ export function duration(ms) {
   return `${short.format(ms / 86_400_000)} d`;
 }
 
+/** A duration without rounding: 90 min, 36 h, 1,500 ms */
+export function interval(ms) {
+  const units = [[86_400_000, "d"], [3_600_000, "h"], [60_000, "min"], [1_000, "s"], [1, "ms"]];
+  const [size, unit] = units.find(([each]) => ms % each === 0);
+  return `${whole.format(ms / size)} ${unit}`;
+}
+
 export function percent(share) {
   return share > 0 && share < 0.01 ? "<1 %" : `${whole.format(share * 100)} %`;
 }

@@ -180,7 +180,8 @@ function figures(tenant, address, queue, more = []) {
     Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
     Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
     Forwarding: queue.forwarding, "Dead letters waiting": queue.deadLettering, "Awaiting capacity": queue.awaitingRoom,
-    Aborted: queue.aborted, Scheduled: queue.scheduled, Prepared: queue.prepared, Parked: queue.parked,
+    Aborted: queue.aborted, Scheduled: queue.scheduled, "Repeating schedules": queue.schedules,
+    Prepared: queue.prepared, Parked: queue.parked,
   };
   const shown = [
     ["Waiting", count(queue.waiting)],

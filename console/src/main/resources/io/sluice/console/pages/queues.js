@@ -37,7 +37,8 @@ const FIGURES = [
   ["waiting", "Waiting", (row) => html`${count(row.waiting)}
     ${row.growing ? html`<strong class="warn" title=${row.growing}>grows</strong>` : nothing}
     ${row.scheduled ? html`<div class="faint narrow note">+${count(row.scheduled)} scheduled</div>` : nothing}`, ""],
-  ["scheduled", "Scheduled", (row) => (row.waiting === undefined ? "–" : count(row.scheduled ?? 0)), "wide"],
+  ["scheduled", "Scheduled", (row) => (row.waiting === undefined ? "–" : html`${count(row.scheduled ?? 0)}
+    ${row.schedules ? html`<div class="faint note">+${count(row.schedules)}&nbsp;repeating</div>` : nothing}`), "wide"],
   ["oldestWaitingMs", "Oldest", (row) => (row.oldestWaitingMs ? duration(row.oldestWaitingMs) : "–"), "wide"],
   ["unacked", "Unacked", (row) => count(row.unacked), "wide"],
   ["consumers", "Consumers", consumers, ""],

@@ -54,6 +54,7 @@ export function search(path, queue, show, otherwise) {
     <p class="faint">${queue.partition === undefined
         ? "A search reads the whole queue, including its scheduled and prepared messages."
         : "A search reads this partition. To search scheduled and prepared messages too, show all partitions."}
+      ${queue.schedules > 0 ? "It does not read repeating schedules." : nothing}
       It shares the tenant's delivery rate limits with its consumers.</p>
     ${ui.trouble(FORM)} ${current ? html`${progress(path, current)} ${show(current.found)}` : otherwise()}`;
 }

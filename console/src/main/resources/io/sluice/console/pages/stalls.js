@@ -39,9 +39,15 @@ const queue = ({ tenant, name, ageMs, cause = "", subscription }) => html`
 
 /** @param {Stall} stall */
 const link = ({ tenant, name, ageMs }) => html`
-  <a href="#tenant/${tenant}/sharing">The link of ${tenant} from ${name}</a> has copied nothing for ${duration(ageMs)}.`;
+  <a href="#tenant/${tenant}/sharing">The link of ${tenant} from ${name}</a>
+  has copied nothing for ${duration(ageMs)}.`;
 
-/** @param {string} heading @param {Listing | undefined} all @param {(stall: Stall) => unknown} row @param {unknown} more */
+/**
+ * @param {string} heading
+ * @param {Listing | undefined} all
+ * @param {(stall: Stall) => unknown} row
+ * @param {unknown} more
+ */
 function list(heading, all, row, more) {
   if (!all?.count) return nothing;
   const shown = expanded.has(heading) ? all.named : all.named.slice(0, SHOWN_AT_FIRST);

@@ -8,11 +8,14 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.Repetition;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,6 +88,43 @@ class MessagesPageIT {
         browser.agree();
         browser.sees("The message is cancelled");
         assertThat(browser.buttons()).doesNotContain("Cancel…");
+    }
+
+    @Test
+    void messagesAreMadeDueAndSchedulesArePausedResumedAndCancelled() throws Exception {
+        shop.createQueue("orders/reports");
+        var publisher = shop.connect().publisher("orders");
+        publisher.defer("reports", Message.of("once"), Deferral.afterDelay("later", HOUR_MS)).join();
+        publisher.repeat("reports", Message.of("often"), "often", Repetition.every(Duration.ofMinutes(90))).join();
+        Repetition yearly = Repetition.cron("30 2 1 1 *", ZoneId.of("America/Argentina/Buenos_Aires"));
+        publisher.repeat("reports", Message.of("<b>yearly</b>"), MARKUP + "W".repeat(100), yearly).join();
+        openQueues();
+        browser.sees("+2 repeating");
+        browser.click("orders/reports");
+        browser.click("Scheduled");
+        browser.click("Make due…");
+        browser.agree();
+        browser.sees("The message is due");
+
+        browser.click("Repeating");
+        browser.sees("every 90 min");
+        assertThat(browser.text()).contains(MARKUP, "30 2 1 1 *", "in America/Argentina/Buenos_Aires", "11:00 GMT+5:30");
+        browser.first("tbody button").click();
+        browser.seesFirst("td strong", "paused");
+        browser.fitsAPhone("schedules");
+        assertThat(browser.barriers()).isEmpty();
+        browser.click("Resume");
+        browser.sees("The schedule is resumed");
+        Eventually.gets(() -> browser.texts("td strong").isEmpty());
+        browser.click("Send now…");
+        browser.sees("The schedule often sends one message");
+        browser.agree();
+        browser.sees("The schedule is sending");
+        browser.click("Cancel…");
+        browser.agree();
+        browser.seesFirst(BODIES, "<b>yearly</b>");
+        browser.click("Ready");
+        browser.seesFirst(BODIES, "once", "often");
     }
 
     @Test
