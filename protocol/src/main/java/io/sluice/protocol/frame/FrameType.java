@@ -69,8 +69,8 @@ public enum FrameType {
     DECIDED(100, Sender.SERVER, Decided::read),
     DEFERRED_LISTED(101, Sender.SERVER, DeferredListed::read),
     LIST_SCHEDULES(40, Sender.CLIENT, ListSchedules::read),
-    SCHEDULES_LISTED(112, Sender.SERVER, SchedulesListed::read),
-    SCHEDULED(113, Sender.SERVER, Scheduled::read),
+    SCHEDULES_LISTED(104, Sender.SERVER, SchedulesListed::read),
+    SCHEDULED(105, Sender.SERVER, Scheduled::read),
 
     ACTIVE_CHANGED(102, Sender.SERVER, ActiveChanged::read),
 
