@@ -55,7 +55,10 @@ final class DeferringTenant {
     }
 
     List<JsonObject> lists() {
-        return List.of(admin("GET", QUEUE + "/scheduled", ""), admin("GET", QUEUE + "/prepared", ""), admin("GET", QUEUE + "/schedules", ""));
+        return List.of(
+                admin("GET", QUEUE + "/scheduled", ""),
+                admin("GET", QUEUE + "/prepared", ""),
+                admin("GET", QUEUE + "/schedules", ""));
     }
 
     void assertCommitDelivers() {

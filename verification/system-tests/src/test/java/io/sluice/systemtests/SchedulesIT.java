@@ -1,38 +1,39 @@
 package io.sluice.systemtests;
 
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import io.sluice.client.Delivery;
-import org.junit.jupiter.api.io.TempDir;
-import java.time.ZoneOffset;
-import io.sluice.testsupport.Eventually;
-import java.util.concurrent.BlockingQueue;
-import io.sluice.protocol.Deferral;
-import java.util.Random;
-import io.sluice.protocol.ScheduleOutcome;
-import java.util.concurrent.LinkedBlockingQueue;
-import io.sluice.client.ConsumerOptions;
-import io.sluice.protocol.Repetition;
-import io.sluice.testkit.Tenant;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.sluice.client.Schedule;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.Timeout;
-import io.sluice.protocol.Message;
-import io.vertx.core.json.JsonObject;
-import java.util.stream.IntStream;
-import java.util.Map;
-import java.util.List;
-import io.sluice.client.SluiceClient;
-import java.time.Instant;
-import io.sluice.nodes.EmbeddedNodes;
-import io.sluice.client.Publisher;
-import io.sluice.protocol.StartPosition;
-import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sluice.client.ConsumerOptions;
+import io.sluice.client.Delivery;
+import io.sluice.client.Publisher;
+import io.sluice.client.Schedule;
+import io.sluice.client.SluiceClient;
+import io.sluice.nodes.EmbeddedNodes;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleOutcome;
+import io.sluice.protocol.StartPosition;
+import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Replaced messages and repeating schedules with the Java client, the command line and {@code apply}. */
 @Timeout(120)
@@ -69,9 +70,13 @@ class SchedulesIT {
     void ofSixtyConcurrentMovesAllSucceedAndOneMessageArrives(Tenant tenant) throws Exception {
         tenant.createQueue("g/q", "{\"partitions\": 2}");
         SluiceClient client = tenant.connect();
-        List<Publisher> publishers = List.of(client.publisher("g"), tenant.connect().publisher("g"), tenant.connect().publisher("g"));
+        List<Publisher> publishers = List.of(
+                client.publisher("g"),
+                tenant.connect().publisher("g"),
+                tenant.connect().publisher("g"));
         List<CompletableFuture<ScheduleOutcome>> moves = IntStream.range(0, 60)
-                .mapToObj(i -> publishers.get(i % 3).replace("q", Message.of("v" + i), Deferral.afterDelay("a", 3_600_000)))
+                .mapToObj(i ->
+                        publishers.get(i % 3).replace("q", Message.of("v" + i), Deferral.afterDelay("a", 3_600_000)))
                 .toList();
         assertThat(moves.stream().map(CompletableFuture::join))
                 .containsOnlyOnce(ScheduleOutcome.SCHEDULED)
@@ -86,7 +91,9 @@ class SchedulesIT {
         try (TestNode own = TestNode.start(data, "--cluster-name", "repeating");
                 SluiceClient client = own.connect("acme", own.onboard("acme", new JsonObject(), "g/q"))) {
             own.define("acme", "g/q", JsonObject.of("form", "stream"));
-            client.publisher("g").repeat("q", Message.of("tick").withHeader("h", "v"), "clock", EACH_SECOND).get();
+            client.publisher("g")
+                    .repeat("q", Message.of("tick").withHeader("h", "v"), "clock", EACH_SECOND)
+                    .get();
             long storedMs = only(client).storedMs();
             Eventually.gets(() -> only(client).status().occurrenceCount() > 0);
             own.restart();
@@ -95,18 +102,27 @@ class SchedulesIT {
             client.consumer("g/q", ConsumerOptions.DEFAULT.withStart(StartPosition.EARLIEST), deliveries::add);
             for (long dueMs = storedMs + 1_000; dueMs < restartedMs + 1_000; dueMs += 1_000) {
                 assertThat(deliveries.take().headers())
-                        .isEqualTo(Map.of("h", "v", "sluice-schedule", "clock", "sluice-due-time", Instant.ofEpochMilli(dueMs).toString()));
+                        .isEqualTo(Map.of(
+                                "h",
+                                "v",
+                                "sluice-schedule",
+                                "clock",
+                                "sluice-due-time",
+                                Instant.ofEpochMilli(dueMs).toString()));
             }
         }
     }
 
     @Test
     void occurrencesCountAgainstThePublishRate() throws Exception {
-        var limits = JsonObject.of("limits", JsonObject.of("publish.bytesPerSecond", JsonObject.of("rate", 1, "burst", 25_000)));
+        var limits = JsonObject.of(
+                "limits", JsonObject.of("publish.bytesPerSecond", JsonObject.of("rate", 1, "burst", 25_000)));
         try (SluiceClient client = node.connect("slow", node.onboard("slow", limits, "g/q"))) {
             byte[] body = new byte[10_000];
             new Random(1).nextBytes(body);
-            client.publisher("g").repeat("q", Message.of(body), "a", EACH_SECOND).get();
+            client.publisher("g")
+                    .repeat("q", Message.of(body), "a", EACH_SECOND)
+                    .get();
             Eventually.gets(() -> only(client).status().dueMs() < System.currentTimeMillis() - 1_500);
             assertThat(only(client).status().occurrenceCount()).isLessThanOrEqualTo(2);
             node.local().admin("PATCH", "/v1/tenants/slow", "{\"limits\":{\"publish.bytesPerSecond\":\"unlimited\"}}");
@@ -115,10 +131,11 @@ class SchedulesIT {
     }
 
     @Test
-    void whatCouldNeverWorkIsRejected(Tenant tenant) {
+    void whatCouldNeverWorkIsRejected(Tenant tenant) throws Exception {
         tenant.createQueue("g/q", "{\"dedupeHeader\": \"order\"}");
         Publisher publisher = tenant.connect().publisher("g");
-        assertThatThrownBy(publisher.repeat("q", Message.of(""), "a", Repetition.cron("0 0 30 2 *", ZoneOffset.UTC))::get)
+        assertThatThrownBy(
+                        publisher.repeat("q", Message.of(""), "a", Repetition.cron("0 0 30 2 *", ZoneOffset.UTC))::get)
                 .hasMessageContaining("matches no date");
         assertThatThrownBy(publisher.repeat("q", Message.of(""), "a", Repetition.every(Duration.ofMillis(5)))::get)
                 .hasMessageContaining("allowed are 1000 to");
@@ -135,7 +152,8 @@ class SchedulesIT {
         Path file = dir.resolve("jobs.yaml");
         String apply = "apply --confine -f '" + file + "'";
         Files.writeString(file, example.replace("Europe/Berlin", "Berlin"));
-        assertThat(run(1, apply)).contains("schedule daily of jobs/reports", "no time zone 'Berlin'", "nothing was changed");
+        assertThat(run(1, apply))
+                .contains("schedule daily of jobs/reports", "no time zone 'Berlin'", "nothing was changed");
         Files.writeString(file, example);
         assertThat(run(0, apply)).contains("+ files: schedule daily of jobs/reports", "schedule cache");
         run(0, "schedules pause files jobs/reports --id cache");

@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
@@ -10,6 +9,7 @@ import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.TenantView;
@@ -99,7 +99,11 @@ public final class MessageHandlers {
         int limit = request.intParameter("limit", DEFAULT_MESSAGES);
         SchedulePage.Query query = new SchedulePage.Query(
                 at.tenant().id(), at.group().id(), at.queue().id(), cursor(request), limit, "", /* whole= */ false);
-        start(request, at, limit, () -> new ScheduleRead(shards, at.group(), query, new DeferredItems(showsContent(request))));
+        start(
+                request,
+                at,
+                limit,
+                () -> new ScheduleRead(shards, at.group(), query, new DeferredItems(showsContent(request))));
     }
 
     private static DeferredPage.Cursor cursor(Request request) {
@@ -260,7 +264,8 @@ public final class MessageHandlers {
         private Future<Boolean> serve(PageCharge charge) {
             PageSource source = sources.get();
             // The id of a deferred message is in the message, so even an operator's list reads the contents.
-            if ((showsContent(request) || source instanceof DeferredRead || source instanceof ScheduleRead) && !charge.reserveForRead()) {
+            if ((showsContent(request) || source instanceof DeferredRead || source instanceof ScheduleRead)
+                    && !charge.reserveForRead()) {
                 return Future.succeededFuture(false);
             }
             MessageSearch search = MessageSearch.of(request);

@@ -34,7 +34,12 @@ final class DeferralRows {
                         overHttp(DeferralRows::defer)),
                 new Row("prepare", 22, Effect.TRAFFIC, dice -> new JsonObject(), overHttp(DeferralRows::defer)),
                 new Row("replace", 6, Effect.TRAFFIC, DeferralRows::outlasting, overHttp(DeferralRows::replace)),
-                new Row("repeat", 6, Effect.TRAFFIC, dice -> outlasting(dice).mergeIn(dice.flags("paused", 50)), overHttp(DeferralRows::repeat)),
+                new Row(
+                        "repeat",
+                        6,
+                        Effect.TRAFFIC,
+                        dice -> outlasting(dice).mergeIn(dice.flags("paused", 50)),
+                        overHttp(DeferralRows::repeat)),
                 decision("cancel", 8),
                 decision("commit", 10),
                 decision("rollBack", 6),
@@ -111,7 +116,8 @@ final class DeferralRows {
             judge.deferrals().makingDue(second);
             Reply reply = client.post("makeDue", named(second));
             if (reply.ok()) {
-                judge.deferrals().decided(second, reply.json().getString("outcome").replace("made-due", "too-late"));
+                judge.deferrals()
+                        .decided(second, reply.json().getString("outcome").replace("made-due", "too-late"));
             }
         }
         return Result.doneIf(true);
