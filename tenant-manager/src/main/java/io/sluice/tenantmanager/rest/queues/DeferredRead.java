@@ -17,21 +17,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Reads one page of a queue's <em>deferred</em> messages for {@link MessageHandlers}. These are the scheduled messages,
  * which wait until they are due, or the prepared ones, which wait for a commit.
+ *
+ * @param query asks for whole bodies if and only if it serves a search
  */
-final class DeferredRead implements PageSource {
-    private final DataShards shards;
-    private final GroupRecord home;
-    private final DeferredPage.Query query;
-    private final DeferredItems items;
-
-    /** @param query asks for whole bodies if and only if it serves a search */
-    DeferredRead(DataShards shards, GroupRecord home, DeferredPage.Query query, boolean showsContent) {
-        this.shards = shards;
-        this.home = home;
-        this.query = query;
-        this.items = new DeferredItems(showsContent);
-    }
-
+record DeferredRead(DataShards shards, GroupRecord home, DeferredPage.Query query, DeferredItems items) implements PageSource {
     @Override
     public Future<PeekedMessages> read() {
         return read(query);
@@ -65,13 +54,11 @@ final class DeferredRead implements PageSource {
     private void add(DeferredPage.Item item) {
         Deferral deferral = item.deferral();
         JsonObject head = items.add(deferral, item.storedMs(), item.bytes(), item.content());
-        if (!deferral.isPrepared()) {
-            head.put("due", Views.time(item.dueMs()));
-            return;
+        if (deferral.isPrepared()) {
+            head.put("owner", deferral.owner()).put("checks", item.checkCount()).put("parked", item.parked());
         }
-        head.put("owner", deferral.owner()).put("checks", item.checkCount()).put("parked", item.parked());
         if (!item.parked()) {
-            head.put("nextCheck", Views.time(item.dueMs()));
+            head.put(deferral.isPrepared() ? "nextCheck" : "due", Views.time(item.dueMs()));
         }
     }
 
