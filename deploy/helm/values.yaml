@@ -47,6 +47,7 @@ storage:
 # Any other setting of docs/reference/settings.md, by its environment variable. It replaces the chart's own variable.
 settings: {}
   # SLUICE_LOG_SHARDS: "4"
+  # SLUICE_GATEWAY_ALLOWED_ORIGINS: https://shop.example.org,https://app.example.org
 
 # Tenants and plans as part of the release. A job runs `sluice apply --safe` after each installation and upgrade.
 tenants:

@@ -86,6 +86,7 @@ final class CrossSettingChecks {
                 gateway.resumeGraceMs(),
                 "gateway.resumeGraceMs, or a consumer could be closed before its grace period is over");
         gateway.proxies().forEach(this::checkProxy);
+        WebOrigins.problems(gateway.allowedOrigins()).forEach(mistake -> problem("gateway.allowedOrigins", mistake));
     }
 
     private void checkProxy(String network) {

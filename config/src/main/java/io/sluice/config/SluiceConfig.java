@@ -153,6 +153,9 @@ public record SluiceConfig(
                             + " PROXY protocol header (version 2); no other sender is trusted")
             List<String> proxies,
 
+            @Setting(value = "", doc = "origins of the web pages that may call /messages/ (CORS), or * for all")
+            List<String> allowedOrigins,
+
             @Setting(value = "1000", min = "1", max = "65535", doc = "maximum consumers per connection")
             int maxConsumersPerConnection,
 

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigLoaderTest {
     private static final long HEAP_BYTES = 512L << 20;
@@ -237,6 +239,35 @@ class ConfigLoaderTest {
         assertThat(refused("gateway: {proxies: [10.0.0.0/33]}", Map.of())).hasMessageContaining("32 bits");
         assertThat(refused("gateway: {proxies: [10.0.0.300]}", Map.of())).hasMessageContaining("neither an address");
         assertThat(refused("gateway: {proxies: [balancer]}", Map.of())).hasMessageContaining("must match");
+    }
+
+    @Test
+    void takesOriginsAsBrowsersSendThem() throws Exception {
+        assertThat(load("", Map.of()).config().gateway().allowedOrigins()).isEmpty();
+        for (String origins : List.of("*", "https://shop.example.org,http://[::1]:5173,capacitor://localhost")) {
+            assertThat(load("", Map.of("SLUICE_GATEWAY_ALLOWED_ORIGINS", origins))
+                            .config()
+                            .gateway()
+                            .allowedOrigins())
+                    .containsExactly(origins.split(","));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            https://shop.example/          | write https://shop.example
+            https://Shop.example:443/cart  | write https://shop.example
+            shop.example                   | is not an origin
+            null                           | is not an origin
+            https://a.example https://b.io | is not an origin
+            http://localhost:99999         | is not an origin
+            htps://shop.example            | unknown scheme
+            https://*.example.org          | has a wildcard
+            https://shop.example,*         | has a wildcard
+            """)
+    void refusesAMistypedOrigin(String origins, String remedy) {
+        assertThat(refused("", Map.of("SLUICE_GATEWAY_ALLOWED_ORIGINS", origins)))
+                .hasMessageContainingAll("gateway.allowedOrigins", remedy);
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class Gateway {
                 "gateway.connections", "Client sockets: sessions, logins under way, and HTTP", sockets::openCount);
         this.newClients = new NewClients(sockets, node, parts.loopCount);
         protocols.add(new BinaryProtocol(settings.tcpPort()));
-        protocols.add(new JsonProtocol(settings.maxFrameBytes()));
+        protocols.add(new JsonProtocol(settings.maxFrameBytes(), settings.allowedOrigins()));
         protocols.addAll(parts.protocols);
     }
 

@@ -27,9 +27,14 @@ public final class JsonProtocol implements GatewayProtocol {
     private static final int USUAL_CALL_BYTES = 2 << 20;
 
     private final int maxCallBytes;
+    private final CrossOrigin crossOrigin;
 
-    /** The body of an HTTP call may grow by as much as the frame exceeds its default of 4 MB. */
-    public JsonProtocol(int maxFrameBytes) {
+    /**
+     * @param maxFrameBytes the body of an HTTP call may grow by as much as this exceeds its default of 4 MB
+     * @param allowedOrigins of the web pages that may make HTTP calls
+     */
+    public JsonProtocol(int maxFrameBytes, List<String> allowedOrigins) {
+        this.crossOrigin = new CrossOrigin(allowedOrigins);
         this.maxCallBytes = Math.max(USUAL_CALL_BYTES, maxFrameBytes - USUAL_CALL_BYTES);
     }
 
@@ -52,6 +57,11 @@ public final class JsonProtocol implements GatewayProtocol {
             @Override
             public void accept(Wire wire) {
                 JsonProtocol.accept(wire, services, meters);
+            }
+
+            @Override
+            public boolean intercept(HttpServerRequest request) {
+                return crossOrigin.intercept(request);
             }
 
             @Override

@@ -156,7 +156,7 @@ public final class GatewayVerticle extends VerticleBase {
         Protocols.Http chosen = open.http(request);
         if (chosen == null) {
             routes.handle(request);
-        } else {
+        } else if (!chosen.protocol().intercept(request)) {
             int maxBytes = chosen.endpoint().maxBodyBytes();
             int slowMs = node.settings().writeStallTimeoutMs();
             new RequestBody(request, maxBytes, own.openRequestMemory(), own.timers(), slowMs).read(chosen.protocol());

@@ -13,6 +13,16 @@ public interface LoopProtocol {
     void accept(Wire wire);
 
     /**
+     * Sees the head of a request before the gateway checks its size. Headers that it adds to the response are also in
+     * the gateway's own refusals.
+     *
+     * @return true if the request has no body, and this method has responded to it. The connection then stays open
+     */
+    default boolean intercept(HttpServerRequest request) {
+        return false;
+    }
+
+    /**
      * Accepts a request whose head has arrived at an {@link Endpoint.Http} endpoint.
      *
      * @return the receiver of the request's body; or null if the protocol has already refused the request, with the

@@ -60,7 +60,7 @@ final class JsonRequestParserTest {
                     }
                     return method.invoke(wire, arguments);
                 });
-        new JsonProtocol(4 << 20).open(rig.loop).accept(observed);
+        new JsonProtocol(4 << 20, List.of()).open(rig.loop).accept(observed);
         for (String request : requests) {
             receivers.get(0).read(json(request));
             rig.time.pass(100);

@@ -36,7 +36,7 @@ final class JsonWarningsTest {
                     }
                     return method.invoke(wire, arguments);
                 });
-        new JsonProtocol(4 << 20).open(rig.loop).accept(observed);
+        new JsonProtocol(4 << 20, List.of()).open(rig.loop).accept(observed);
         rig.admin.makeQueue("g/q", Map.of());
     }
 

@@ -92,6 +92,7 @@ public final class TestSettings {
                 /* maxConnections= */ 100,
                 SOCKETS_PER_ADDRESS,
                 proxies,
+                /* allowedOrigins= */ List.of(),
                 consumers,
                 /* maxProducersPerConnection= */ 4,
                 /* clientMemoryPercent= */ 20,

@@ -358,6 +358,11 @@ final class Browser implements BeforeEachCallback {
                 .toList();
     }
 
+    /** Runs a script in the page, and returns its result. It waits for a promise. */
+    String evaluate(String script, Object... arguments) {
+        return String.valueOf(driver.executeScript(script, arguments));
+    }
+
     /** Returns the first result that is neither null nor false. */
     private <T> T await(String what, Callable<T> question) {
         try {

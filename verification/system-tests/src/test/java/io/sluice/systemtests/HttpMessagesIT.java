@@ -84,6 +84,33 @@ class HttpMessagesIT {
     }
 
     @Test
+    void noOriginIsAllowedByDefault() throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create(node.local().http() + "/messages/publish"))
+                .header("Origin", "https://shop.example");
+        HttpResponse<String> preflight = HTTP.send(
+                request.copy()
+                        .header("Access-Control-Request-Method", "POST")
+                        .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(preflight.statusCode()).isEqualTo(403);
+        assertThat(preflight.body()).contains("gateway.allowedOrigins");
+
+        // A proxy may serve the page and this route under one origin.
+        HttpResponse<String> call = HTTP.send(
+                request.header("Authorization", authorization())
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"queue\":\"jobs/mail\",\"body\":\"m\"}"))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(call.statusCode()).isEqualTo(200);
+        assertThat(List.of(preflight, call))
+                .allMatch(response -> response.headers()
+                        .firstValue("Access-Control-Allow-Origin")
+                        .isEmpty());
+    }
+
+    @Test
     void aSelectedMessageIsCommittedOnceAndOnlyWithARoute() throws IOException {
         admin("PUT", "/groups/bills/queues/news", "{'form':'topic'}");
         publish("jobs/mail", 2);
