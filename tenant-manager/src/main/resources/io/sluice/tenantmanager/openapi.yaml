@@ -3543,14 +3543,14 @@ components:
       description: A month, day or hour, such as 2030-01, 2030-01-31 or 2030-01-31T12:00Z. This month if not given.
       schema:
         type: string
-        maxLength: 40
+        maxLength: 100
     UsageTo:
       name: to
       in: query
       description: The end, which is not included; written like `from`. Up to now if not given.
       schema:
         type: string
-        maxLength: 40
+        maxLength: 100
     UsageStep:
       name: step
       in: query
@@ -3584,7 +3584,7 @@ components:
       description: Only events that last occurred before this time. Pass `next` of the previous page.
       schema:
         type: string
-        maxLength: 40
+        maxLength: 100
     Account:
       name: account
       in: query
@@ -4896,7 +4896,7 @@ components:
           description: Only report what the rule would do. An enforced limit stays in effect.
         until:
           type: string
-          maxLength: 40
+          maxLength: 100
           description: A time such as `2030-01-31T18:00:00Z`. Until then, this rule overrides the permanent rule.
         byTenant:
           type: boolean
@@ -6051,7 +6051,7 @@ components:
           description: The value before an update.
         to:
           type: string
-          description: The value after an update.
+          description: The value after an update, or the options of a new queue that differ from the defaults.
     NodesNotReached:
       description: >-
         The nodes that did not confirm the change within a second; absent if all nodes did. Such a node applies the
@@ -8384,7 +8384,7 @@ components:
             One of `earliest`, `latest`, a time such as `2026-01-31T08:00:00Z`, or an offset in one partition.
           type: string
           minLength: 1
-          maxLength: 64
+          maxLength: 100
         topic:
           description: >-
             The only topic to reset. Without it, all topics are reset in which the consumer group has an offset, except
