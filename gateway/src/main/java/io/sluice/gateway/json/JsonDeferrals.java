@@ -1,5 +1,7 @@
 package io.sluice.gateway.json;
 
+import java.util.Set;
+import io.sluice.metrics.IgnoredSettings;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.Decision;
@@ -43,6 +45,9 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
             "resumeSchedule",
             "listSchedules");
 
+    /** Ops that are older than {@code repeat} have always accepted its fields, so they only warn of them. */
+    private static final Set<String> OF_REPEAT = Set.of("everyMs", "cron", "zone", "startMs");
+
     private static final int DEFAULT_LIST_COUNT = 100;
     private static final int DEFAULT_CHECK_COUNT = 10;
     /** JavaScript would round a larger number. */
@@ -71,8 +76,14 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
     /** Refuses a field of another op, since the caller expects an effect that it would not have. */
     static void refuseForeignFields(String op, JsonFields fields) {
         JsonOperation operation = JsonOperation.of(op);
+        // With a misspelt zone or start, a schedule would run at the wrong times for good.
+        List<String> unknown = op.equals("repeat") ? fields.skipped() : List.of();
+        if (!unknown.isEmpty()) {
+            fields.fail("there is no field " + IgnoredSettings.printable(unknown.getFirst()) + ". The fields of repeat are "
+                    + String.join(", ", operation.fields()));
+        }
         for (String field : fields.names()) {
-            if (!operation.reads(field)) {
+            if (!operation.reads(field) && (op.equals("replace") || !OF_REPEAT.contains(field))) {
                 fields.fail(field + " does not apply to " + op + ": remove it. The fields of " + op + " are "
                         + String.join(", ", operation.fields()));
             }

@@ -44,7 +44,7 @@ final class JsonRequestParser {
             "group producer seq overRate forget ack publish settle",
             "subscription filter where start expireAfterMs exclusive seek mode durable delete",
             "consumer consumerId prefetch prefetchBytes lastTag received tags outcome requeue postpone reason",
-            "messageId afterMs atMs owner checkAfterMs partition after token",
+            "messageId afterMs atMs owner checkAfterMs partition after token everyMs cron zone startMs",
             "maxMessages maxBytes waitMs leaseMs action receipts to count timeoutMs");
 
     /** A shared cache would retain thousands of names of 50,000 characters, also those of skipped fields. */

@@ -321,6 +321,24 @@ class DeferredMessagesIT {
     }
 
     @Test
+    void httpCallsReplaceAndRepeat(Tenant tenant) throws Exception {
+        tenant.createQueue("g/q");
+        String replace = "{'queue':'g/q','messageId':'a','body':'','afterMs':3600000,'producer':'p','seq':%d}";
+        List<String> outcomes = new ArrayList<>();
+        for (int seq : new int[] {1, 2, 1}) {
+            outcomes.add(post(tenant, "replace", replace.formatted(seq)).getString("outcome"));
+        }
+        assertThat(outcomes).containsExactly("scheduled", "replaced", "scheduled");
+        String yearly = "{'queue':'g/q','messageId':'r','body':'','cron':'@yearly'";
+        assertThat(post(tenant, "repeat", yearly + ",'timezone':'Asia/Tokyo'}").getString("detail"))
+                .contains("no field timezone");
+        assertThat(post(tenant, "schedule", yearly.replace("'r'", "'once'") + ",'afterMs':0}").encode())
+                .contains("Use the operation repeat");
+        post(tenant, "repeat", yearly + "}");
+        assertThat(post(tenant, "listSchedules", "{'queue':'g/q'}").encode()).contains("\"zone\":\"UTC\"");
+    }
+
+    @Test
     void aLateRepeatOfACancelSparesTheNextMessageWithItsId(Tenant tenant) throws Exception {
         tenant.createQueue("g/q");
         SluiceClient client = tenant.connect();

@@ -115,8 +115,7 @@ class SchedulesIT {
 
     @Test
     void occurrencesCountAgainstThePublishRate() throws Exception {
-        var limits = JsonObject.of(
-                "limits", JsonObject.of("publish.bytesPerSecond", JsonObject.of("rate", 1, "burst", 25_000)));
+        var limits = JsonObject.of("publish.bytesPerSecond", JsonObject.of("rate", 1, "burst", 25_000));
         try (SluiceClient client = node.connect("slow", node.onboard("slow", limits, "g/q"))) {
             byte[] body = new byte[10_000];
             new Random(1).nextBytes(body);
