@@ -1,5 +1,7 @@
 package io.sluice.protocol;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ public record LastFailure(String reason, long timestampMs, String consumer) {
     public static final String CONSUMER_HEADER = "sluice-failure-consumer";
 
     private static final int MAX_CONSUMER_BYTES = 128;
+    private static final byte[] REASON_NAME = REASON_HEADER.getBytes(StandardCharsets.UTF_8);
 
     public LastFailure {
         reason = clean(reason);
@@ -84,6 +87,13 @@ public record LastFailure(String reason, long timestampMs, String consumer) {
         } catch (DateTimeException | ArithmeticException notFromANode) {
             return null;
         }
+    }
+
+    /** The same for a validated message in wire format. It decodes no header unless the message has a reason. */
+    public static @Nullable LastFailure of(ByteBuffer buffer, int position) {
+        return MessageFormat.headerPosition(buffer, position, REASON_NAME) < 0
+                ? null
+                : of(MessageReader.headers(buffer, position));
     }
 
     /** Returns the three headers that describe this failure. */

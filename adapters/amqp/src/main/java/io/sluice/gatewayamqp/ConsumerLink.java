@@ -18,7 +18,6 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.Nack;
 import io.vertx.core.Future;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.jspecify.annotations.Nullable;
@@ -225,12 +224,17 @@ final class ConsumerLink implements LinkRole, CreditPrefetch.Receiver {
     }
 
     void settle(AdapterConsumer from, long tag, TagOutcome outcome) {
+        settle(from, tag, outcome, "");
+    }
+
+    /** @param why the reason of a rejection, or empty */
+    void settle(AdapterConsumer from, long tag, TagOutcome outcome, String why) {
         boolean comesAgain = outcome == TagOutcome.REQUEUE || outcome == TagOutcome.RELEASE;
         if (prefetch != null && comesAgain && (link.credit == 0 || from.granted.ordersByKey())) {
             // The message must come again before those that are held or on their way.
             prefetch.withdraw();
         }
-        from.settle(outcome, Nack.QUEUE_BACKOFF, tag, tag);
+        from.settle(outcome, tag, why);
     }
 
     void finished(SentDelivery delivery) {

@@ -4,6 +4,9 @@ import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp.message.LeavingMessage;
 import io.sluice.protocol.Partitions;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Modified;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
@@ -11,6 +14,7 @@ import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.messaging.Released;
 import org.apache.qpid.protonj2.types.transactions.TransactionalState;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.jspecify.annotations.Nullable;
 
 /** A message that the client was sent, until its outcome is passed to the gateway. */
@@ -54,9 +58,20 @@ final class SentDelivery {
             consumer.enlisted(1);
         } else if (state instanceof Outcome || settled) {
             outcome = state instanceof Outcome ? plain(state) : consumer.defaultOutcome;
-            consumer.settle(source, tag, tagOutcome());
+            consumer.settle(source, tag, tagOutcome(), reasonOf(state));
             finish();
         }
+    }
+
+    /** Returns the condition and the description of a rejection's error, or an empty string. */
+    private static String reasonOf(@Nullable DeliveryState state) {
+        ErrorCondition error = state instanceof Rejected rejected ? rejected.getError() : null;
+        return error == null
+                ? ""
+                : Stream.of(error.getCondition(), error.getDescription())
+                        .filter(Objects::nonNull)
+                        .map(Object::toString)
+                        .collect(Collectors.joining(": "));
     }
 
     /** The outcome without the client's annotations, which may be large. Unknown outcomes release. */

@@ -94,7 +94,7 @@ final class BridgeSends {
                 consumer.nextApplied()
                         .onComplete(applied -> outcome.confirm(), cause -> outcome.answered((Refusal) cause));
             }
-            consumer.settle(to.tag(), failure == null);
+            consumer.settle(to.tag(), failure);
         }
         if (to.replyTo() != null && response != null) {
             replies.send(to.replyTo(), response, refusal -> {

@@ -8,11 +8,11 @@ import io.sluice.gateway.spi.session.DeliveryBuffer.Delivery;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.protocol.frame.Nack;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** One consumer of a handler, and the messages that the client has not acked. It times the oldest of them. */
 final class HandlerConsumer implements BridgeDeliveries.Recipient {
@@ -74,10 +74,15 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
                         : Future.succeededFuture());
     }
 
-    /** @param done false counts a failure, and returns the message after its queue's back-off */
-    void settle(long tag, boolean done) {
+    /** @param failure null for an ack; otherwise the reason of a nack with the queue's back-off */
+    void settle(long tag, @Nullable String failure) {
         timer.settled(tag, tag);
-        conclude(tag, done ? TagOutcome.ACK : TagOutcome.REQUEUE, RequeueReason.NONE, done ? 0 : Nack.QUEUE_BACKOFF);
+        conclude(
+                tag,
+                () -> source.settle(
+                        failure == null ? TagOutcome.ACK : TagOutcome.REQUEUE,
+                        tag,
+                        Objects.requireNonNullElse(failure, "")));
     }
 
     /** Lets the consumer recover after a reply to a message that has timed out. The ack has no other effect. */
@@ -102,7 +107,7 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
 
     private void requeueLate(long tag, RequeueReason reason) {
         client.parts().owed().expire(Objects.requireNonNull(unackedAddresses.get(tag)));
-        conclude(tag, TagOutcome.REQUEUE, reason, 0);
+        conclude(tag, () -> source.settle(TagOutcome.REQUEUE, reason, /* delayMs= */ 0, tag, tag));
     }
 
     private void timeOldest() {
@@ -110,10 +115,10 @@ final class HandlerConsumer implements BridgeDeliveries.Recipient {
         timer.enforce(handler.options.timeoutMs());
     }
 
-    private void conclude(long tag, TagOutcome outcome, RequeueReason reason, long delayMs) {
+    private void conclude(long tag, Runnable settle) {
         unackedAddresses.remove(tag);
         timeOldest();
-        source.settle(outcome, reason, delayMs, tag, tag);
+        settle.run();
         if (stopping && unackedAddresses.isEmpty()) {
             close();
         }

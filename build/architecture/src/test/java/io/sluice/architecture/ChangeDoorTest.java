@@ -43,6 +43,7 @@ final class ChangeDoorTest {
             "EXCHANGE_RATES",
             "EXPIRY",
             "EXPORT",
+            "FAILURES",
             "HOME_POLICIES",
             "IDLE_QUEUES",
             "LINKED_STREAMS",

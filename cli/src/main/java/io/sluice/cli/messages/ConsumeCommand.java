@@ -282,7 +282,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             return json ? JsonMessages.write(delivery) : delivery.body();
         } catch (DamagedBodyException e) {
             failed = true;
-            delivery.nack(true, RETRY_MS);
+            delivery.nack(true, RETRY_MS, delivery.reasonOf(e));
             spec.commandLine()
                     .getErr()
                     .println("sluice: a message of " + address + " was nacked (delivery " + delivery.deliveryCount()

@@ -10,6 +10,7 @@ import io.sluice.client.Delivery;
 import io.sluice.client.ReceivedMessage;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.JsonBody;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Message;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +29,15 @@ final class JsonMessages {
     private static final int USUAL_PRIORITY = 4;
 
     /** Facts of a delivery, which mean nothing to a publisher. */
-    private static final Set<String> DELIVERED =
-            Set.of("timestampMs", "offset", "deliveryCount", "firstDeliveredMs", "receipt", "queue", "deadLetter");
+    private static final Set<String> DELIVERED = Set.of(
+            "timestampMs",
+            "offset",
+            "deliveryCount",
+            "firstDeliveredMs",
+            "receipt",
+            "queue",
+            "deadLetter",
+            "lastFailure");
 
     private static final String FIELDS = "body or bodyBase64, key, headers, ttlMs, delayMs, priority";
 
@@ -53,7 +61,17 @@ final class JsonMessages {
 
     private static ObjectNode described(String key, Map<String, String> headers) {
         ObjectNode node = AdminApi.JSON.createObjectNode().put("key", key);
-        headers.forEach(node.putObject("headers")::put);
+        ObjectNode shown = node.putObject("headers");
+        headers.forEach(shown::put);
+        LastFailure failure = LastFailure.of(headers);
+        if (failure != null) {
+            // As headers, they would be published again with the message.
+            shown.remove(failure.headers().keySet());
+            node.putObject("lastFailure")
+                    .put("reason", failure.reason())
+                    .put("timestampMs", failure.timestampMs())
+                    .put("consumer", failure.consumer());
+        }
         return node;
     }
 

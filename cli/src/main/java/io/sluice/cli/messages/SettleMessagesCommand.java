@@ -43,6 +43,13 @@ public final class SettleMessagesCommand implements Callable<Integer> {
             description = "with extend, the new lease, counted from now")
     private String lease;
 
+    @Option(
+            names = "--reason",
+            defaultValue = "",
+            paramLabel = "TEXT",
+            description = "with fail or discard, why the messages failed")
+    private String reason;
+
     @Spec
     private CommandSpec spec;
 
@@ -63,6 +70,9 @@ public final class SettleMessagesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         long leaseMs = Durations.toMs("--lease", lease);
+        if (!reason.isEmpty() && action != Action.FAIL && action != Action.DISCARD) {
+            throw CliException.usage("--reason: only fail and discard have a reason, and the action is " + action);
+        }
         try (SluiceClient client =
                 connection.connect(new ConnectionNotes(spec.commandLine().getErr()))) {
             List<CompletableFuture<Boolean>> settled = receipts.stream()
@@ -90,8 +100,8 @@ public final class SettleMessagesCommand implements Callable<Integer> {
     private CompletableFuture<Boolean> settle(Receipt receipt, long leaseMs) {
         return switch (action) {
             case ACK -> receipt.ack();
-            case FAIL -> receipt.nack();
-            case DISCARD -> receipt.nack(false, 0);
+            case FAIL -> receipt.nack(reason);
+            case DISCARD -> receipt.discard(reason);
             case RELEASE -> receipt.release();
             case EXTEND -> receipt.extend(leaseMs);
         };

@@ -30,7 +30,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Queues of a group. */
-@Command(name = "queue", description = "Manage queues.", subcommands = QueueTraceCommand.class)
+@Command(
+        name = "queue",
+        description = "Manage queues.",
+        subcommands = {QueueFailuresCommand.class, QueueTraceCommand.class})
 public final class QueueCommand extends CommandGroup {
     private static final int PEEK_MOST = 100;
     private static final int BODY_WIDTH = 60;
@@ -235,6 +238,9 @@ public final class QueueCommand extends CommandGroup {
                 new TableColumn("DIED", QueueCommand::death),
                 TableColumn.of("KEY", "key"),
                 new TableColumn("BODY", QueueCommand::body)));
+        if (!page.path("messages").findValues("lastFailure").isEmpty()) {
+            columns.add(new TableColumn("REASON", message -> Printer.text(message.at("/lastFailure/reason"))));
+        }
         if (page.at("/messages/0").has("partition")) {
             columns.add(0, TableColumn.of("PARTITION", "partition"));
         }
@@ -274,6 +280,9 @@ public final class QueueCommand extends CommandGroup {
         TenantItem item = admin.queue(queue);
         if (stop) {
             admin.done(admin.api().delete(path(item) + "/redrive"), "stopped: " + item + " redrives no more messages");
+        } else if (options.group != null) {
+            new RedriveRunner(admin, item.toString(), path(item))
+                    .runGroup(admin.apiFor(item.tenant()), options.group, options.order());
         } else if (options.positions == null) {
             new RedriveRunner(admin, item.toString(), path(item)).run(options.order());
         } else {

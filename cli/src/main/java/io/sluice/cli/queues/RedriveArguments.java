@@ -29,8 +29,22 @@ final class RedriveArguments {
     @Nullable
     String where;
 
+    @Option(
+            names = "--failure",
+            paramLabel = "ID",
+            description = "send only the messages of this group of `sluice queue failures`, at once")
+    @Nullable
+    String group;
+
     /** As the admin interface takes it. */
     ObjectNode order() {
+        if (group != null && (count != null || perSecond != null || positions != null || where != null)) {
+            throw CliException.usage(
+                    "--failure names the messages, and they are sent at once: combine it only with --to");
+        }
+        if (group != null && !group.matches("[0-9a-f]{16}")) {
+            throw CliException.usage("--failure: must be an ID that `sluice queue failures` shows, is '" + group + "'");
+        }
         if (perSecond != null && perSecond < 1 || count != null && count < 1) {
             throw CliException.usage("--count and --per-second: must be at least 1");
         }

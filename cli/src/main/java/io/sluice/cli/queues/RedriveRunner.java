@@ -56,6 +56,34 @@ final class RedriveRunner {
         admin.done(AdminApi.JSON.createObjectNode().put("moved", moved).put("left", wanted - moved), text);
     }
 
+    /**
+     * Sends one group of failures back, one scan after another. Messages that fail again join the end of the queue, so
+     * it examines no more messages than the queue had at the start.
+     *
+     * @param reader the API with the credentials that also list the groups
+     */
+    void runGroup(AdminApi reader, String id, ObjectNode order) {
+        long unexamined = reader.get(queue).path("ready").asLong(Long.MAX_VALUE);
+        long matched = 0;
+        long moved = 0;
+        long after = 0;
+        do {
+            JsonNode step = reader.post(queue + "/failures/" + id + "/redrive?after=" + after, order);
+            matched += step.path("matched").asLong();
+            moved += step.path("messages").asLong();
+            unexamined -= step.path("examined").asLong();
+            after = step.path("next").asLong();
+        } while (after > 0 && unexamined > 0);
+        String text = matched == 0
+                ? "no ready message belongs to this group: `sluice queue failures " + name + "` lists the groups"
+                : soFar(moved, matched, Long.MAX_VALUE)
+                        + (moved == matched
+                                ? ""
+                                : ": the target queue of the others is full or missing (--to names another"
+                                        + " queue), or they have left meanwhile");
+        admin.done(AdminApi.JSON.createObjectNode().put("moved", moved).put("left", matched - moved), text);
+    }
+
     /** For example {@code sent back 1200 of 5000 messages, 100 a second: 38 s left}. */
     static String soFar(long moved, long wanted, long ms) {
         String text = "sent back " + moved + " of " + wanted + " messages";

@@ -36,7 +36,7 @@ public record ShardQuestion<Q extends Record, A extends Record>(
      * format version 7 on.
      */
     public static final ShardQuestion<Peek, PeekedMessages> FAILURES =
-            new ShardQuestion<>(75, Peek.class, PeekedMessages.class, "failures", Retry.BRIEF);
+            new ShardQuestion<>(75, Peek.class, PeekedMessages.class, "peeked", Retry.BRIEF);
 
     /** The named subscriptions of a topic, ordered by name. */
     public static final ShardQuestion<SubscriptionList.Query, SubscriptionList> SUBSCRIPTIONS =

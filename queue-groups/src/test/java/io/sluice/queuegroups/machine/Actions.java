@@ -13,6 +13,8 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.FailureReason;
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.PublishCommand.Section;
@@ -21,6 +23,7 @@ import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
 import io.sluice.queuegroups.api.command.TickCommand;
+import io.sluice.queuegroups.api.command.TimeoutState;
 import io.sluice.queuegroups.machine.Model.ModelProducer;
 import io.sluice.queuegroups.machine.Model.Part;
 import io.sluice.queuegroups.machine.ModelQueue.ModelConsumer;
@@ -348,11 +351,13 @@ final class Actions {
 
     private Action settle(
             ModelConsumer consumer, ClientKey client, int epoch, long sequence, List<Settlement> settlements) {
-        Action action = new Action(new SettleCommand(epoch, sequence, 1, settlements)
+        Map<Integer, FailureReason> reasons = model.reasons(settlements.size());
+        FailureReasons logged = FailureReasons.of(reasons, settlements.size());
+        Action action = new Action(new SettleCommand(epoch, sequence, 1, settlements, null, TimeoutState.NONE, logged)
                 .from(Simulation.TENANT, Simulation.GROUP, client.origin(), client.sender()));
         action.before = () -> {
             if (model.consumers.get(client) == consumer && consumer.epoch == epoch) {
-                model.settle(consumer, sequence, settlements);
+                model.settle(consumer, sequence, settlements, reasons);
             }
         };
         action.effect = (origin, effect) -> {

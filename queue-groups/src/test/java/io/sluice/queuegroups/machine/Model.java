@@ -3,9 +3,12 @@ package io.sluice.queuegroups.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.command.FailureReason;
+import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.machine.ModelQueue.Message;
 import io.sluice.queuegroups.machine.ModelQueue.ModelConsumer;
@@ -23,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one queue group must do, message by message: commands change it, the machine's effects are checked against it.
@@ -63,6 +67,7 @@ final class Model {
     /** The format version in force. */
     int version = 1;
 
+    private long reasonCount;
     long raisedMs = Long.MAX_VALUE;
 
     void define(long queueId, QueueOptions options, long deadLetterQueueId) {
@@ -175,19 +180,40 @@ final class Model {
         queue.came(consumer, prefetchCount, prefetchBytes);
     }
 
-    void settle(ModelConsumer consumer, long sequence, List<Settlement> settlements) {
+    void settle(
+            ModelConsumer consumer, long sequence, List<Settlement> settlements, Map<Integer, FailureReason> reasons) {
         if (sequence == consumer.settledFrames + 1) {
             consumer.settledFrames = sequence;
-            settlements.forEach(s -> settle(consumer, s));
+            for (int i = 0; i < settlements.size(); i++) {
+                settle(consumer, settlements.get(i), reasons.get(i));
+            }
         }
     }
 
+    /** Returns the reasons for two of three settlements, whatever their outcome. It draws no random number. */
+    Map<Integer, FailureReason> reasons(int settlementCount) {
+        Map<Integer, FailureReason> reasons = new TreeMap<>();
+        for (int i = 0; i < settlementCount && FormatFeature.FAILURE_REASONS.isIn(version); i++) {
+            if (++reasonCount % 3 > 0) {
+                reasons.put(i, new FailureReason("reason " + reasonCount / 2, "worker"));
+            }
+        }
+        return reasons;
+    }
+
     void settle(ModelConsumer consumer, Settlement s) {
+        settle(consumer, s, null);
+    }
+
+    void settle(ModelConsumer consumer, Settlement s, @Nullable FailureReason reason) {
         Set<String> returnedKeys = new LinkedHashSet<>();
         for (long tag : List.copyOf(
                 consumer.out.subMap(s.firstTag(), true, s.lastTag(), true).keySet())) {
             String key = consumer.out.get(tag).key;
             Message message = takeBack(consumer, tag);
+            if (reason != null && s.outcome() != Outcome.RELEASE) {
+                message.reason = reason.text();
+            }
             switch (s.outcome()) {
                 case ACK -> message.gone = true;
                 case REQUEUE -> message.queue.fail(this, message, s.delayMs(), false, 0);

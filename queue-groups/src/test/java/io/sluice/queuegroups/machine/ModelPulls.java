@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent.Received;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
 import io.sluice.queuegroups.api.command.ReceiveCommand.Request;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Pull receives of one queue as one would write them without care for cost. */
 final class ModelPulls {
@@ -30,7 +32,7 @@ final class ModelPulls {
     /** Has what was given to them. */
     final ModelConsumer holder;
 
-    private final ModelQueue queue;
+    final ModelQueue queue;
     /** What was given to them so far, by position. */
     final TreeMap<Long, Given> given = new TreeMap<>();
 
@@ -198,10 +200,14 @@ final class ModelPulls {
 
     /** Answers whether the message was leased, or waits for its next receiver. */
     boolean settle(SettleReceiptsCommand.Settlement s) {
+        return settle(s, null);
+    }
+
+    boolean settle(SettleReceiptsCommand.Settlement s, @Nullable FailureReason reason) {
         boolean held = holder.out.containsKey(s.tag());
         proven(s.tag());
         if (s.action().outcome() != null) {
-            model.settle(holder, new Settlement(s.action().outcome(), s.delayMs(), s.tag(), s.tag()));
+            model.settle(holder, new Settlement(s.action().outcome(), s.delayMs(), s.tag(), s.tag()), reason);
         }
         return held || settleLate(s);
     }

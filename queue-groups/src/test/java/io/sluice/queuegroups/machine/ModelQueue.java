@@ -84,6 +84,9 @@ final class ModelQueue {
         /** When it came, if it waits for the delay of its queue whatever that is; else 0. */
         long cameMs;
 
+        /** The reason of its last nack that had one. */
+        String reason = "";
+
         /** Its key as far as the machine knows it, and as far as that orders it now. */
         String knownKey;
 

@@ -61,6 +61,7 @@ final class ModelRedrive {
         message.queue.idle.remove(message.position);
         message.moved = false;
         message.diedIn = 0;
+        message.reason = "";
         target.takeOver(model, message);
         return true;
     }

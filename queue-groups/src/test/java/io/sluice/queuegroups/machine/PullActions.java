@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.FailureReason;
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
@@ -16,6 +18,7 @@ import io.sluice.queuegroups.machine.context.ClientKey;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /** Makes random pull receives and settlements of receipts for a {@link Simulation}. */
@@ -166,10 +169,12 @@ final class PullActions {
 
     private Action settle(List<Settlement> settlements) {
         long origin = new Origin(1 + random.nextInt(9), 1, 0).pack();
-        Action action = new Action(
-                new SettleReceiptsCommand(settlements).from(Simulation.TENANT, Simulation.GROUP, origin, 77));
+        Map<Integer, FailureReason> reasons = model.reasons(settlements.size());
+        Action action =
+                new Action(new SettleReceiptsCommand(settlements, FailureReasons.of(reasons, settlements.size()))
+                        .from(Simulation.TENANT, Simulation.GROUP, origin, 77));
         ShardEvent[] expected = new ShardEvent[1];
-        action.before = () -> expected[0] = expect(settlements);
+        action.before = () -> expected[0] = expect(settlements, reasons);
         action.effect = (to, effect) -> {
             assertThat(to).isEqualTo(origin);
             assertThat(effect).isEqualTo(expected[0]);
@@ -179,13 +184,13 @@ final class PullActions {
         return action;
     }
 
-    private ShardEvent expect(List<Settlement> settlements) {
+    private ShardEvent expect(List<Settlement> settlements, Map<Integer, FailureReason> reasons) {
         BitSet gone = new BitSet();
         int acked = 0;
         for (int i = 0; i < settlements.size(); i++) {
             Settlement settlement = settlements.get(i);
             ModelQueue queue = ModelTopic.pulled(model, settlement.queueId(), settlement.subscriptionId());
-            boolean held = queue != null && queue.pulls.settle(settlement);
+            boolean held = queue != null && queue.pulls.settle(settlement, reasons.get(i));
             gone.set(i, !held);
             acked += held && settlement.action().outcome() == Outcome.ACK ? 1 : 0;
         }

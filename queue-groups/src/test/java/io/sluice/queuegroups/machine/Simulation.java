@@ -6,11 +6,13 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.FailureRef;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Drives one machine with random commands from a seed, checks every effect against a {@link Model}, crashes and
@@ -269,6 +272,22 @@ final class Simulation {
         } else {
             pulls(origin, deliver).deliver(client, deliver, ids);
         }
+        var consumer = model.consumers.get(client);
+        ModelQueue queue = consumer == null ? pulls(origin, deliver).queue : consumer.queue;
+        for (long id : ids) {
+            assertThat(reason(deliver.failure()))
+                    .as("reason of %s", deliver)
+                    .isEqualTo((queue.subscription == null ? model.messages : queue.copies).get(id).reason);
+        }
+    }
+
+    private String reason(@Nullable FailureRef ref) {
+        if (ref == null) {
+            return "";
+        }
+        assertThat(bodies).as("entries that are alive").containsKey(ref.index());
+        return FailureReason.read(EntryMessages.of(bodies.get(ref.index())).slice(ref.ordinal(), 1), ref.atMs())
+                .reason();
     }
 
     /** Of the queue that the client asked. */

@@ -202,7 +202,12 @@ final class SimSubscriber implements SimClient.Use {
         client.send(
                 settlement.outcome == null
                         ? new Ack(handle, tag)
-                        : new Nack(handle, settlement.outcome, settlement.delayMs, tag));
+                        : new Nack(
+                                handle,
+                                settlement.outcome,
+                                settlement.delayMs,
+                                tag,
+                                "tag " + settlement.tag + " failed"));
     }
 
     @Override

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.client.ClientOptions;
+import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
+import io.sluice.client.Receipt;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalNode;
 import io.sluice.local.LocalNodeSpec;
@@ -43,6 +45,13 @@ class EncryptionIT {
             publish(node, "before-it-was-on");
             node.admin("PUT", "/v1/encryption", "{\"enabled\":true}");
             publish(node, "top-secret");
+            try (SluiceClient client = connect(node)) {
+                Receipt first = client.receiver("orders/created")
+                        .receive(1, 20_000)
+                        .getFirst()
+                        .receipt();
+                assertThat(first.nack(true, 0, "a top-secret reason").get()).isTrue();
+            }
             move(node);
             node.kill();
         }
@@ -58,7 +67,11 @@ class EncryptionIT {
             publish(node, "after-it-was-off");
             try (SluiceClient client = connect(node);
                     Inbox inbox = Inbox.of(client, "orders/created")) {
-                assertThat(inbox.take(sent.size())).isEqualTo(sent);
+                Delivery failed = inbox.next();
+                assertThat(Inbox.text(failed)).isEqualTo(sent.getFirst());
+                assertThat(failed.lastFailure().reason()).isEqualTo("a top-secret reason");
+                failed.ack();
+                assertThat(inbox.take(sent.size() - 1)).isEqualTo(sent.subList(1, sent.size()));
             }
         }
         assertThat(filesWith("before-it-was-on")).isNotEmpty();

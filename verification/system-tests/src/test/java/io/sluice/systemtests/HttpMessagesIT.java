@@ -130,6 +130,28 @@ class HttpMessagesIT {
     }
 
     @Test
+    void aRequeueCanHaveAReason() {
+        publish("jobs/mail", 1);
+        String settle = "{'action':'%s','reason':%s,'receipts':['%s']}";
+        String receipt = receive("jobs/mail", "").getString("receipt");
+        assertThat(begin("settle", settle.formatted("requeue", "7", receipt))
+                        .join()
+                        .encode())
+                .contains("reason must be a string");
+        assertThat(post("settle", settle.formatted("requeue", "'<b>busy</b>'", receipt)))
+                .isEqualTo("OK");
+        JsonObject again = receive("jobs/mail", "");
+        assertThat(again.getJsonObject("headers").getMap())
+                .containsEntry("total", "1")
+                .containsEntry("sluice-failure-reason", "<b>busy</b>")
+                .containsKeys("sluice-failure-time", "sluice-failure-consumer");
+        assertThat(begin("settle", settle.formatted("ack", "'done'", again.getString("receipt")))
+                        .join()
+                        .encode())
+                .contains("The reason is not stored");
+    }
+
+    @Test
     void settingsWithoutEffectGetWarnings() {
         assertThat(begin("publish", "{'queue':'jobs/mail','body':'a','ttlMs':60000}")
                         .join())

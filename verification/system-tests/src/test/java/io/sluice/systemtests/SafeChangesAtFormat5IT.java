@@ -3,9 +3,13 @@ package io.sluice.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.client.Delivery;
+import io.sluice.client.Receipt;
+import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,27 @@ class SafeChangesAtFormat5IT {
         assertThat(cli.call("export --definitions owner").out())
                 .contains("stream")
                 .doesNotContain("links");
+    }
+
+    @Test
+    void aNackTakesEffectWithoutItsReason() throws Exception {
+        Team team = Team.create(sluice.cluster(), "nacks").define("jobs/work", "");
+        team.publish("jobs/work", "job");
+        try (SluiceClient client = team.connect()) {
+            Receipt pulled =
+                    client.receiver("jobs/work").receive(1, 20_000).getFirst().receipt();
+            assertThat(pulled.nack(true, 0, "too early").get()).isTrue();
+            try (Inbox inbox = Inbox.of(client, "jobs/work")) {
+                inbox.next().nack(true, 0, "too early");
+                Delivery third = inbox.next();
+                assertThat(third.deliveryCount()).isEqualTo(3);
+                assertThat(third.lastFailure()).isNull();
+            }
+        }
+        Eventually.succeeds(() -> assertThat(team.call("GET", Team.path("jobs/work") + "/failures", "")
+                        .ok()
+                        .getInteger("examined"))
+                .isOne());
     }
 
     @Test

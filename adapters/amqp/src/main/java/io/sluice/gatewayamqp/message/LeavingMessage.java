@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayamqp.wire.AmqpWriter;
 import io.sluice.gatewayamqp.wire.TypeCodec;
 import io.sluice.protocol.Interchange;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.OriginSection;
@@ -36,6 +37,7 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
     private static final int HEADER_FIELDS = 5;
     private static final long MAX_TTL_MS = 0xFFFFFFFFL;
     private static final byte[] SUBSCRIPTION = ArrivedMessage.SUBSCRIPTION.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] FAILURE_REASON = LastFailure.REASON_HEADER.getBytes(StandardCharsets.UTF_8);
 
     public int storedBytes() {
         return MessageFormat.sizeBytes(buffer, at);
@@ -45,10 +47,24 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
         return OWN_BYTES + storedBytes();
     }
 
-    /** The same for each delivery of a message. The bytes before the body include its checksum. */
+    /**
+     * The same for each delivery of a message. The bytes before the body include its checksum. The
+     * headers of its last failure come and change, so they are left out.
+     */
     public long fingerprint() {
         CRC32C crc = new CRC32C();
-        crc.update(buffer.slice(at, MessageFormat.bodyPosition(buffer, at) - at));
+        int headers = MessageFormat.headersPosition(buffer, at);
+        int checksum = at + MessageFormat.FIXED_BYTES - Integer.BYTES;
+        crc.update(buffer.slice(checksum, headers - checksum));
+        int rest = headers;
+        if ((MessageFormat.flags(buffer, at) & MessageFormat.HAS_HEADERS) != 0) {
+            rest += Integer.BYTES + buffer.getInt(headers);
+            int first = Math.min(rest, headers + Integer.BYTES + Short.BYTES);
+            int reason = MessageFormat.headerPosition(buffer, at, FAILURE_REASON);
+            int end = reason < 0 ? rest : reason - FAILURE_REASON.length - Short.BYTES;
+            crc.update(buffer.slice(first, end - first));
+        }
+        crc.update(buffer.slice(rest, MessageFormat.bodyPosition(buffer, at) - rest));
         return publishedMs << Integer.SIZE | crc.getValue();
     }
 
@@ -83,7 +99,11 @@ public record LeavingMessage(ByteBuffer buffer, int at, long publishedMs, boolea
         PlainBodies.Body body = PlainBodies.body(buffer, at, room);
         ByteBuffer origin = body.isCompressed() ? null : origin();
         ByteBuf restored = origin == null ? null : restore(origin, body.bytes().duplicate(), nowMs);
-        return restored == null ? convert(codec, body, nowMs) : restored;
+        if (restored == null) {
+            return convert(codec, body, nowMs);
+        }
+        LastFailure failure = LastFailure.of(buffer, at);
+        return failure == null ? restored : AddedProperties.add(restored, failure.headers(), codec);
     }
 
     /** Null if the parts make no message: any client can write an origin section. */

@@ -11,6 +11,7 @@ import io.sluice.gatewayamqp091.codec.FieldWriter;
 import io.sluice.gatewayamqp091.codec.ReplyException;
 import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.Interchange;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageHistory;
 import io.sluice.protocol.MessageReader;
@@ -60,6 +61,11 @@ public final class RabbitDecoder {
             message = new RabbitMessage("", key.isEmpty() ? queue : key, properties, body);
         } else if (message.properties().headers().containsKey(DelayHeader.NAME)) {
             message = afterDelay(message, MessageReader.headers(stored, at).getOrDefault(DelayHeader.NAME, ""));
+        }
+        LastFailure failure = LastFailure.of(stored, at);
+        if (failure != null) {
+            // The properties as they were sent lack these headers.
+            message = message.with(message.properties().withHeaders(failure.headers()));
         }
         MessageHistory history = MessageHistory.of(stored, at);
         return history == null

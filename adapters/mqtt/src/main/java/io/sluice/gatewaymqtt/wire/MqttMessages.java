@@ -9,6 +9,7 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.sluice.protocol.Interchange;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageFormat;
@@ -182,6 +183,10 @@ public final class MqttMessages {
                 ? null
                 : unpack(Unpooled.wrappedBuffer(metadata.position(METADATA_BYTES)));
         if (sent != null) {
+            LastFailure failure = LastFailure.of(messages, position);
+            if (failure != null) {
+                failure.headers().forEach((name, value) -> convert(name, value, sent));
+            }
             return sent;
         }
         MqttProperties properties = new MqttProperties();

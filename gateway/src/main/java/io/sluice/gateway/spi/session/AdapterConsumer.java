@@ -192,6 +192,15 @@ public final class AdapterConsumer {
         }
     }
 
+    /** Settles one tag, with the client's text for a failure. A requeued message gets the queue's back-off. */
+    public void settle(TagOutcome outcome, long tag, String why) {
+        if (closed == null) {
+            settleCount++;
+            session.core.run(core -> core.settle(
+                    handle, outcome.pushed, RequeueReason.NONE, Nack.QUEUE_BACKOFF, Ranges.of(tag, tag), why));
+        }
+    }
+
     /** Acks a tag at the end of this iteration of the event loop, in one range with consecutive tags. */
     public void ackSoon(long tag) {
         if (firstAck == 0 || tag != lastAck + 1) {

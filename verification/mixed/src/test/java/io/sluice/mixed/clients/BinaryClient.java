@@ -71,7 +71,7 @@ final class BinaryClient implements Client {
                     if (how == Settlement.ACK) {
                         got.ack();
                     } else {
-                        got.nack(how == Settlement.REQUEUE, 0);
+                        got.nack(how == Settlement.REQUEUE, 0, "delivery " + got.deliveryCount() + " failed");
                     }
                 })));
     }

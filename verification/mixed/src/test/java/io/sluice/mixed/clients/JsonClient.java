@@ -146,7 +146,8 @@ final class JsonClient implements Client {
             }
             send(JsonObject.of("op", how == Settlement.ACK ? "ack" : "nack", "tags", List.of(got.getLong("tag")))
                     .put("consumer", subscribed.getValue("consumer"))
-                    .put("requeue", how == Settlement.REQUEUE));
+                    .put("requeue", how == Settlement.REQUEUE)
+                    .put("reason", how == Settlement.ACK ? null : "it failed over JSON"));
         });
     }
 

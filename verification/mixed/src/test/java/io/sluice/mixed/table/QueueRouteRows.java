@@ -86,6 +86,11 @@ final class QueueRouteRows {
         return List.of(
                 new Row("peek", 4, Judge.Effect.CLIENTS, dice -> new JsonObject(), RouteCall::perform),
                 row("redrive", 12, dice -> dice.percent(70) ? body("to", dice.otherQueue()) : body()),
+                row(
+                        "redriveFailures",
+                        5,
+                        dice -> (dice.percent(50) ? body("to", dice.otherQueue()) : body()).put("pick", dice.below(4)),
+                        QueueRouteRows::redriveFailures),
                 row("stopRedrive", 2, dice -> new JsonObject()),
                 row("abortTransaction", 2, dice -> body("id", dice.any("p", "p", "q"))),
                 OffsetResetRow.row(),
@@ -144,6 +149,21 @@ final class QueueRouteRows {
                         Judge.Effect.CHANGE,
                         dice -> new JsonObject(),
                         (stage, operation) -> rabbitPolicy(stage, operation, "DELETE")));
+    }
+
+    /** Sends back one of the groups that the caller sees, or a group that does not exist. */
+    private static Result redriveFailures(Stage stage, Operation operation) {
+        String path = RouteCall.address(stage, operation.with("path", JsonObject.of("id", "id")))
+                .replace("/id/redrive", "");
+        Reply listed = stage.nodes.call(operation.node(), stage.authorization(operation), "GET", path, null);
+        List<JsonObject> groups = listed.ok() ? Reply.rows(listed.result().answer(), "groups") : List.of();
+        if (listed.ok()) {
+            stage.judge(operation).permissions().used(operation, "consume:" + operation.target());
+        }
+        String id = groups.isEmpty()
+                ? "0".repeat(16)
+                : groups.get(operation.number("pick") % groups.size()).getString("id");
+        return RouteCall.perform(stage, operation.with("path", JsonObject.of("id", id)));
     }
 
     private static Result rabbitPolicy(Stage stage, Operation operation, String method) {

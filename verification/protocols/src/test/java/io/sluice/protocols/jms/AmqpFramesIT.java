@@ -19,6 +19,7 @@ import org.apache.qpid.protonj2.codec.Encoder;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.messaging.Terminus;
@@ -30,6 +31,7 @@ import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.Role;
@@ -179,6 +181,34 @@ class AmqpFramesIT {
                 }
                 assertThat(received.toString()).startsWith("005370").endsWith(message);
             }
+        }
+    }
+
+    @Test
+    void theErrorOfARejectionIsTheReasonOfItsDeadLetter(Account account) throws Exception {
+        account.admin(
+                "PUT", "/groups/g", "{\"queues\":[{\"name\":\"dead\"},{\"name\":\"q\",\"deadLetterQueue\":\"dead\"}]}");
+        try (RawAmqp client = new RawAmqp(account).open(account)) {
+            client.send(sender(0, new Target().setAddress("queue://g/q")), "");
+            assertThat(client.publish(transfer(0), "00537740")).isInstanceOf(Accepted.class);
+            client.send(receiver(1, new Source().setAddress("queue://g/q")), "");
+            client.send(window(0, 10).setHandle(1).setDeliveryCount(0).setLinkCredit(1), "");
+            Rejected rejected = new Rejected(new ErrorCondition("amqp:invalid-field", "no total"));
+            long id = client.await(Transfer.class).getDeliveryId();
+            client.send(
+                    new Disposition()
+                            .setRole(Role.RECEIVER)
+                            .setFirst(id)
+                            .setSettled(true)
+                            .setState(rejected),
+                    "");
+
+            client.send(receiver(2, new Source().setAddress("queue://g/dead")), "");
+            client.send(window(1, 10).setHandle(2).setDeliveryCount(0).setLinkCredit(1), "");
+            client.await(Transfer.class);
+            assertThat(client.payload)
+                    .contains(HEX.formatHex("amqp:invalid-field: no total".getBytes(StandardCharsets.UTF_8)))
+                    .endsWith("00537740");
         }
     }
 
