@@ -233,10 +233,10 @@ final class ShardTenantLookup implements TenantLookup, UsageListener {
     }
 
     @Override
-    public boolean admitOccurrence(long tenantId, long bytes) {
-        return directory.tenant(tenantId) != null
-                && !(admission.gate(tenantId).checkPublish(1, bytes, 0) instanceof Verdict.Refused)
-                && admission.gate(tenantId).reservePublish(1, bytes) instanceof Verdict.Admitted;
+    public long reserveOccurrence(long tenantId, long bytes) {
+        return directory.tenant(tenantId) != null && admission.gate(tenantId).reservePublish(1, bytes) instanceof Verdict.Paced paced
+                ? Math.ceilDiv(Math.max(1, paced.waitNs()), 1_000_000)
+                : 0;
     }
 
     @Override

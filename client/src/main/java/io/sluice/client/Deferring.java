@@ -44,6 +44,11 @@ final class Deferring {
         return outcome;
     }
 
+    boolean hasCron() {
+        Repetition repetition = section == null ? null : section.repetition();
+        return repetition != null && repetition.isCron();
+    }
+
     int sizeBytes() {
         return deferral.sizeBytes() + (section == null ? 0 : section.sizeBytes());
     }

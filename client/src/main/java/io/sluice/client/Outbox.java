@@ -111,7 +111,8 @@ final class Outbox {
 
     /** Counts the messages without an outcome whose callback passes the test. A transaction counts once. */
     @SuppressWarnings("ReferenceEquality") // Compares identities.
-    int countPending(Predicate<PublishCallback> test) {
+    int countPending(Predicate<PublishCallback> ofCaller) {
+        Predicate<PublishCallback> test = each -> ofCaller.test(each instanceof Deferring.Callback it ? it.next() : each);
         int count = (int) retries.stream().map(Retry::callback).filter(test).count();
         for (long sequence = lowest; sequence < next; sequence++) {
             PublishCallback callback = ring[index(sequence)];
@@ -130,7 +131,7 @@ final class Outbox {
 
     /** Adds a message that is already encoded. The caller must have checked the window's capacity. */
     void appendEncoded(String queue, ByteBuf message, PublishCallback callback) {
-        batchFor(queue, message.readableBytes()).appendEncoded(queue, message);
+        addToBatch(queue, message, callback);
         pending++;
         pendingBytes += message.readableBytes();
         ring[index(next++)] = callback;
@@ -141,10 +142,7 @@ final class Outbox {
      * have checked the window's capacity.
      */
     void append(Transaction.Content content, PublishCallback callback) {
-        if (forming != null) {
-            waiting.add(forming);
-            forming = null;
-        }
+        endBatch();
         PublishBatch batch = content.batch(next);
         waiting.add(batch);
         pending += batch.count();
@@ -153,6 +151,25 @@ final class Outbox {
             ring[index(next++)] = REPORTED_WITH_LAST;
         }
         ring[index(next++)] = callback;
+    }
+
+    private void addToBatch(String queue, ByteBuf message, PublishCallback callback) {
+        // Only the server checks a cron expression, and it rejects the whole batch of a wrong one.
+        boolean alone = callback instanceof Deferring.Callback it && it.deferring().hasCron();
+        if (alone) {
+            endBatch();
+        }
+        batchFor(queue, message.readableBytes()).appendEncoded(queue, message);
+        if (alone) {
+            endBatch();
+        }
+    }
+
+    private void endBatch() {
+        if (forming != null) {
+            waiting.add(forming);
+            forming = null;
+        }
     }
 
     private PublishBatch batchFor(String queue, int messageBytes) {
@@ -294,7 +311,7 @@ final class Outbox {
     boolean readmit() {
         while (!retries.isEmpty() && next - lowest < ring.length) {
             Retry retry = retries.remove();
-            batchFor(retry.queue(), retry.message().readableBytes()).appendEncoded(retry.queue(), retry.message());
+            addToBatch(retry.queue(), retry.message(), retry.callback());
             ring[index(next++)] = retry.callback();
         }
         return retries.isEmpty();

@@ -89,10 +89,13 @@ final class PublishBuffer {
         return append(1, messageBytes, now -> now.append(queue, message, bodyCrc, messageBytes, marked(callback, 1)));
     }
 
-    /** Adds a message that is already encoded, and returns null or the rejection. */
+    /** Adds a message that is already encoded with these sections, and returns null or the rejection. */
     @Nullable
-    PublishRejectedException appendEncoded(String queue, ByteBuf message, PublishCallback callback) {
-        return append(1, message.readableBytes(), now -> now.appendEncoded(queue, message, marked(callback, 1)));
+    PublishRejectedException appendDeferred(String queue, ByteBuf message, Deferring sections, PublishCallback callback) {
+        return append(
+                1,
+                message.readableBytes(),
+                now -> now.appendEncoded(queue, message, new Deferring.Callback(sections, marked(callback, 1))));
     }
 
     /** Adds a transaction, and returns null or the rejection. */

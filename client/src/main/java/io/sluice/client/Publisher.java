@@ -160,7 +160,7 @@ public final class Publisher implements AutoCloseable {
         }
         if (refusal == null) {
             ByteBuf encoded = Unpooled.wrappedBuffer(deferring.attachTo(MessageWriter.toBuffer(toSend)));
-            refusal = channel.buffer().appendEncoded(queue, encoded, new Deferring.Callback(deferring, callback));
+            refusal = channel.buffer().appendDeferred(queue, encoded, deferring, callback);
         }
         if (refusal != null) {
             callback.onOutcome(0, refusal);

@@ -8036,7 +8036,7 @@ components:
         key:
           type: string
         headers:
-          type: object
+          type: [object, "null"]
           additionalProperties:
             type: string
         ttlMs:

@@ -1,5 +1,6 @@
 package io.sluice.gateway.buffered;
 
+import io.sluice.protocol.MessageFormat;
 import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.BufferedPublish;
@@ -375,6 +376,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
                 && publish.receipts().isEmpty()
                 && publish.sequence() == 0
                 && !publish.reject()
+                && (MessageFormat.flags(publish.message(), publish.message().position()) & MessageFormat.HAS_SCHEDULE) == 0
                 && publish.bytes() <= maxBytes;
     }
 

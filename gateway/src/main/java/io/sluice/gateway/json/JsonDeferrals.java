@@ -117,7 +117,7 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
                 cron,
                 fields.string("zone", cron.isEmpty() ? "" : "UTC"),
                 fields.number("startMs", 0, 0, Long.MAX_VALUE));
-        fields.check(Recurrence.problem(repetition));
+        fields.check(repetition.problem());
         return new ScheduleSection(repetition);
     }
 

@@ -49,8 +49,12 @@ final class CronExpression {
     /** Whether both fields of the day are restricted. A day then matches if either field does, as POSIX says. */
     private final boolean eitherDay;
 
-    /** The values of one field, and its parts whose meaning depends on the month, such as {@code L}. */
-    private record Field(BitSet values, List<On> special) {}
+    /**
+     * The values of one field.
+     *
+     * @param special for the day, the distances from the month's end. For the weekday, the values of {@link #nth}
+     */
+    private record Field(BitSet values, BitSet special) {}
 
     private static CronParser parser() {
         CronDefinitionBuilder fields = CronDefinitionBuilder.defineCron();
@@ -89,7 +93,7 @@ final class CronExpression {
     }
 
     private static Field field(Cron cron, CronFieldName name, int min, int max) {
-        Field field = new Field(new BitSet(), new ArrayList<>(0));
+        Field field = new Field(new BitSet(), new BitSet());
         add(cron.retrieve(name).getExpression(), min, max, 0, field);
         return field;
     }
@@ -108,18 +112,31 @@ final class CronExpression {
                 boolean weekdays = max == SUNDAY && !from.equals(to);
                 addRange(weekdays && from == SUNDAY ? 0 : from, weekdays && to == 0 ? SUNDAY : to, step, field);
             }
-            case On on when on.getSpecialChar().getValue() != SpecialChar.NONE -> field.special.add(checked(on, max));
+            case On on when on.getSpecialChar().getValue() != SpecialChar.NONE -> field.special.set(special(on, max));
             case On on ->
                 addRange(on.getTime().getValue(), step == 0 ? on.getTime().getValue() : max, step, field);
             default -> addRange(min, max, step, field);
         }
     }
 
-    private static On checked(On special, int max) {
+    private static int special(On special, int max) {
         if (max == SUNDAY ? special.getTime().getValue() < 0 : special.getTime().getValue() > 0) {
             throw new IllegalArgumentException("L stands alone in the day, and follows a number in the weekday");
         }
-        return special;
+        int number = special.getNth().getValue();
+        if (max != SUNDAY) {
+            return Math.clamp(number, 0, max);
+        }
+        boolean isLast = special.getSpecialChar().getValue() == SpecialChar.L;
+        if (!isLast && (number < 1 || number > 5)) {
+            throw new IllegalArgumentException("the number after # must be 1 to 5");
+        }
+        return nth(special.getTime().getValue(), isLast ? 0 : number);
+    }
+
+    /** @param number of that weekday in its month, or 0 for the last */
+    private static int nth(int weekday, int number) {
+        return number * SUNDAY + weekday % SUNDAY;
     }
 
     private static void addRange(int from, int to, int step, Field field) {
@@ -167,16 +184,11 @@ final class CronExpression {
         int day = date.getDayOfMonth();
         int daysLeft = date.lengthOfMonth() - day;
         int weekday = date.getDayOfWeek().getValue();
-        boolean byDay = days.values.get(day);
-        for (On last : days.special) {
-            byDay |= daysLeft == Math.max(0, last.getNth().getValue());
-        }
-        boolean byWeekday = weekdays.values.get(weekday) || weekdays.values.get(weekday % SUNDAY);
-        for (On on : weekdays.special) {
-            boolean isLast = on.getSpecialChar().getValue() == SpecialChar.L;
-            byWeekday |= on.getTime().getValue() % SUNDAY == weekday % SUNDAY
-                    && (isLast ? daysLeft < 7 : (day + 6) / 7 == on.getNth().getValue());
-        }
+        boolean byDay = days.values.get(day) || days.special.get(daysLeft);
+        boolean byWeekday = weekdays.values.get(weekday)
+                || weekdays.values.get(weekday % SUNDAY)
+                || weekdays.special.get(nth(weekday, (day + 6) / 7))
+                || daysLeft < 7 && weekdays.special.get(nth(weekday, 0));
         return months.values.get(date.getMonthValue()) && (eitherDay ? byDay || byWeekday : byDay && byWeekday);
     }
 }

@@ -129,11 +129,11 @@ public interface TenantLookup {
     }
 
     /**
-     * Returns whether the occurrence of a repeating schedule is within the tenant's storage quota and publish rates,
-     * and if so, counts it against those rates.
+     * Counts the occurrence of a repeating schedule against the tenant's publish rates, and returns 0. If they have no
+     * token, returns how many milliseconds to wait instead.
      */
-    default boolean admitOccurrence(long tenantId, long bytes) {
-        return true;
+    default long reserveOccurrence(long tenantId, long bytes) {
+        return 0;
     }
 
     /** Returns whether the tenant stores at least twice its storage quota. */

@@ -234,7 +234,7 @@ final class ShardParts {
 
     /** Any thread. */
     private ScheduleAdvancer newAdvancer() {
-        return new ScheduleAdvancer(env.tenants(), node.threads().bodies(), shardStats::reportSkipped, this::propose);
+        return new ScheduleAdvancer(context, leader, env.tenants(), node.threads().bodies(), shardStats);
     }
 
     private void propose(ShardCommand command) {

@@ -114,7 +114,6 @@ final class ShardRequests {
     private void define(ShardCommand command, Message<Object> message) {
         boolean brings = command.type() == CommandType.IMPORT_STATE
                 || command.type() == CommandType.IMPORT_MESSAGES
-                || command.type() == CommandType.PUT_SCHEDULE
                 || command.type() == CommandType.FORWARD;
         if (brings && leader.isShortOfDisk()) {
             message.fail(ErrorCode.UNAVAILABLE.wire(), "disk reserve: nodes are short of disk space");
@@ -138,7 +137,7 @@ final class ShardRequests {
             return logOwn(heap.limit(command));
         }
         if (command.type() == CommandType.PUT_SCHEDULE) {
-            String lack = node.stats().heap().refusal(command.tenantId(), HeapUse.BACKLOG, 0);
+            String lack = leader.lackOfRoom(command.tenantId(), command.sizeBytes());
             return lack == null ? logOwn(command) : Future.failedFuture(refusal(ErrorCode.QUOTA_EXCEEDED, lack));
         }
         if (forwardsDeadLetters(command)) {

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import static io.sluice.protocol.Decision.CANCEL;
 import static io.sluice.protocol.Decision.MAKE_DUE;
 import static io.sluice.protocol.Decision.PAUSE;
@@ -91,7 +92,11 @@ class SchedulesTest extends DeferringRig {
         while (group.home().machine.nextDueMs() <= group.home().nowMs) {
             List<Harness.Sent> sent = shards.apply(group.home(), new TickCommand().forShard());
             for (Effect.SchedulesDue due : Harness.only(sent, Effect.SchedulesDue.class)) {
-                advances.add(ScheduleAdvancer.respond(due, bytes -> admits).forGroup(TENANT, GROUP));
+                var admitted = due.schedules().stream()
+                        .filter(each -> admits || !each.occurs())
+                        .map(each -> ScheduleAdvancer.advanceOf(each, due.nowMs()))
+                        .toList();
+                advances.add(new AdvanceSchedulesCommand(due.queueId(), admitted).forGroup(TENANT, GROUP));
                 shards.apply(advances.getLast());
             }
         }
@@ -194,6 +199,13 @@ class SchedulesTest extends DeferringRig {
         change(1, MAKE_DUE);
         assertThat(takeFor(13)).containsExactly("2@47", "2@50", "2@60");
         assertThat(first().history().skippedCount()).isZero();
+    }
+
+    @Test
+    void aResumeKeepsAnOccurrenceThatWasMadeDue() {
+        repeat(1, 1, EVERY_10_S);
+        List.of(PAUSE, MAKE_DUE, RESUME).forEach(decision -> change(1, decision));
+        assertThat(takeFor(10)).containsExactly("1@0", "1@10");
     }
 
     @Test

@@ -130,6 +130,34 @@ class SchedulesIT {
     }
 
     @Test
+    void aMergeKeepsOneScheduleOfEachIdAndEnds() throws Exception {
+        node.onboard("merging", new JsonObject(), "g/q");
+        String put = "schedules put merging g/q --every 1h --id ";
+        run(0, put + "both");
+        run(0, put + "old");
+        run(0, "queue delete merging g/q --yes");
+        run(0, "queue put merging g/q");
+        run(0, put + "both");
+        run(0, "queue undelete merging g/q --merge");
+        assertThat(run(0, "schedules list merging g/q")).containsOnlyOnce("both").contains("old");
+        assertThat(run(0, "queue list merging")).doesNotContain("amq.merging");
+    }
+
+    @Test
+    void anOutcomeArrivesBesideDirectPublishesAndAWrongExpressionFailsAlone(Tenant tenant) throws Exception {
+        tenant.createQueue("g/q", "{\"partitions\": 4}");
+        Publisher publisher = tenant.connect().publisher("g");
+        for (String key : List.of("a", "b", "c", "d", "e", "f")) {
+            publisher.publish("q", Message.of("").withKey(key)).get();
+        }
+        List<CompletableFuture<ScheduleOutcome>> outcomes = IntStream.range(0, 70)
+                .mapToObj(i -> publisher.repeat("q", Message.of(""), "a" + i, Repetition.cron(i + " 0 1 1 *", ZoneOffset.UTC)))
+                .toList();
+        assertThat(outcomes.subList(0, 60).stream().map(CompletableFuture::join)).containsOnly(ScheduleOutcome.SCHEDULED);
+        assertThatThrownBy(outcomes.get(60)::get).hasMessageContaining("'60 0 1 1 *' is not valid");
+    }
+
+    @Test
     void whatCouldNeverWorkIsRejected(Tenant tenant) throws Exception {
         tenant.createQueue("g/q", "{\"dedupeHeader\": \"order\"}");
         Publisher publisher = tenant.connect().publisher("g");

@@ -75,6 +75,7 @@ final class PublishTarget {
     private final Route route;
     private final Map<String, Queue> queues = new HashMap<>();
     private final HeapCharge cacheHeap;
+    private final Runnable chargeOperation;
     /** The view of the tenant for which the cache is valid; null before the first lookup, and for a deleted tenant. */
     private @Nullable TenantView cachedView;
 
@@ -84,6 +85,7 @@ final class PublishTarget {
      */
     PublishTarget(SessionScope scope, Route route, ProducerTrace trace, HeapCharge cacheHeap) {
         this.cacheHeap = cacheHeap;
+        this.chargeOperation = () -> scope.flow.operations.charge(1);
         this.trace = trace;
         this.directory = scope.loop.directory();
         this.principal = scope.principal;
@@ -194,7 +196,7 @@ final class PublishTarget {
                 String problem = "PUBLISH to " + section.queue() + ": " + checked.problem();
                 return Checked.refused(Refusal.of(ErrorCode.BAD_FRAME, problem));
             }
-            Refusal undeferrable = checkDeferrals(checked.flags(), publish.messages(), position, section.count());
+            Refusal undeferrable = checkDeferrals(checked.flags(), publish, position, section.count());
             if (undeferrable != null) {
                 return Checked.refused(undeferrable);
             }
@@ -219,7 +221,8 @@ final class PublishTarget {
     }
 
     /** @param flags those of all the validated messages together */
-    private @Nullable Refusal checkDeferrals(int flags, ByteBuffer messages, int position, int count) {
+    private @Nullable Refusal checkDeferrals(int flags, Batch publish, int position, int count) {
+        ByteBuffer messages = publish.messages();
         if ((flags & MessageFormat.HAS_DEFERRAL) != 0 && !FormatFeature.DEFERRED_MESSAGES.isIn(directory.version())) {
             return Refusal.deferralsTooNew();
         } else if ((flags & MessageFormat.HAS_SCHEDULE) == 0) {
@@ -230,12 +233,21 @@ final class PublishTarget {
         for (int i = 0, at = position; i < count; i++, at += MessageFormat.sizeBytes(messages, at)) {
             ScheduleSection section = ScheduleSection.of(messages, at);
             Repetition repetition = section == null ? null : section.repetition();
-            String problem = repetition == null ? null : Recurrence.problem(repetition);
+            String problem = repetition == null || !repetition.isCron() ? null : cronProblem(repetition, publish);
             if (problem != null) {
                 return Refusal.of(ErrorCode.BAD_FRAME, problem);
             }
         }
         return null;
+    }
+
+    /** Parsing takes the event loop as long as a request does, so it costs an operation, and a publish has one. */
+    private @Nullable String cronProblem(Repetition repetition, Batch publish) {
+        if (publish.count() > 1) {
+            return "a message with a cron expression needs a PUBLISH of its own";
+        }
+        chargeOperation.run();
+        return Recurrence.problem(repetition);
     }
 
     /** Returns whether a publish that passed {@link #check} only deletes keys of the group's state queues. */

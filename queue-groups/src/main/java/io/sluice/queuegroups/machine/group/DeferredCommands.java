@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.Repetition;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
@@ -124,7 +125,6 @@ record DeferredCommands(GroupContext context, Queues queues) {
         long hash = DeferredRuns.hashOf(deferral.id(), false);
         boolean repeats = section.repetition() != null;
         boolean isSchedule = waiting != null && waiting.schedules().find(hash) != null;
-        String dedupeHeader = definition.options().get(QueueOption.DEDUPE_HEADER);
         if (repeats ? waiting != null && waiting.scheduled().has(hash) : isSchedule) {
             return new Rejection(
                     ErrorCode.ALREADY_EXISTS,
@@ -138,14 +138,24 @@ record DeferredCommands(GroupContext context, Queues queues) {
                     ErrorCode.QUOTA_EXCEEDED,
                     name + " has " + RepeatingSchedules.MAX_COUNT
                             + " repeating schedules: cancel some, or use another queue");
-        } else if (repeats
-                && MessageFormat.headerPosition(entry, single.offset(), dedupeHeader.getBytes(StandardCharsets.UTF_8))
-                        >= 0) {
-            return new Rejection(
-                    ErrorCode.FORBIDDEN,
-                    name + " would drop occurrences as duplicates: remove the header " + dedupeHeader);
         }
-        return check(queue, deferral, single, entry);
+        Rejection ofOccurrence = repeats ? checkOccurrence(definition, single, entry) : null;
+        return ofOccurrence != null ? ofOccurrence : check(queue, deferral, single, entry);
+    }
+
+    /** An occurrence has two more headers than the stored message, and always the same other ones. */
+    private static @Nullable Rejection checkOccurrence(QueueDefinition queue, NewRun single, ByteBuffer entry) {
+        String header = queue.options().get(QueueOption.DEDUPE_HEADER);
+        String dropped = "queue " + queue.name() + " would drop occurrences as duplicates: ";
+        if (header.equals(Repetition.ID_HEADER) || header.equals(Repetition.DUE_HEADER)) {
+            return new Rejection(ErrorCode.FORBIDDEN, dropped + "give it another dedupeHeader");
+        } else if (MessageFormat.headerPosition(entry, single.offset(), header.getBytes(StandardCharsets.UTF_8)) >= 0) {
+            return new Rejection(ErrorCode.FORBIDDEN, dropped + "remove the header " + header);
+        } else if (queue.maxBytes() > 0 && single.countedBytes() + ScheduleSection.OCCURRENCE_BYTES > queue.maxBytes()) {
+            return new Rejection(
+                    ErrorCode.TOO_LARGE, "an occurrence would exceed the maxBytes of queue " + queue.name() + ": raise that limit");
+        }
+        return null;
     }
 
     /** Tells the sender of a retransmitted publish again which of its first messages have replaced others. */

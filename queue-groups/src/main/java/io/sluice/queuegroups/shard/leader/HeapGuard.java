@@ -35,9 +35,8 @@ final class HeapGuard {
     private static final int MAX_OVERSHOOT_BYTES = 256 << 10;
 
     private static final int DELAYED_MESSAGE_BYTES = 400;
-    /** As a key of a state queue, or as an id that finds repeats. */
     private static final int SCHEDULE_BYTES = 1_000;
-
+    /** As a key of a state queue, or as an id that finds repeats. */
     private static final int KEYED_MESSAGE_BYTES = 100;
 
     private final HeapAccount account;
@@ -81,6 +80,13 @@ final class HeapGuard {
             refusal = account.refusal(tenantId, HeapUse.BACKLOG, 0);
         }
         return refusal != null ? refusal : account.refusal(tenantId, HeapUse.UNACKED, 0);
+    }
+
+    /** Why the tenant cannot store one more message that a node brings for it, or null. */
+    @Nullable
+    String refusal(long tenantId, long bytes) {
+        String refusal = chargesBodies ? account.refusal(tenantId, HeapUse.MEMORY_GROUPS, bytes) : null;
+        return refusal != null ? refusal : account.refusal(tenantId, HeapUse.BACKLOG, 0);
     }
 
     /** Why the publish must be refused even if it has no messages, or null. */

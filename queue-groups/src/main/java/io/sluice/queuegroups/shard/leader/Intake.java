@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard.leader;
 
+import org.jspecify.annotations.Nullable;
 import io.sluice.config.HeapUse;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
@@ -93,6 +94,15 @@ public final class Intake {
 
     boolean isShortOfDisk() {
         return !diskShort.isEmpty();
+    }
+
+    /** Returns why the shard has no heap, memory or disk for a new message that is no PUBLISH, or null. */
+    @Nullable
+    String lackOfRoom(long tenantId, long bytes) {
+        if (!diskShort.isEmpty()) {
+            return diskShort;
+        }
+        return room.admits(tenantId, queue.pendingBytes(tenantId) + bytes) ? heap.refusal(tenantId, bytes) : MemoryRoom.FULL;
     }
 
     /** @param version format version in force in the shard */

@@ -1,94 +1,160 @@
 package io.sluice.queuegroups.shard.leader;
 
-import io.sluice.queuegroups.api.Effect;
-import io.sluice.queuegroups.api.Recurrence;
-import io.sluice.queuegroups.api.ShardCommand;
-import io.sluice.queuegroups.api.TenantLookup;
-import io.sluice.queuegroups.api.TenantWorkers;
-import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
-import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand.Advance;
-import java.time.DateTimeException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
+import java.util.HashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.sluice.queuegroups.api.TenantLookup;
+import io.sluice.queuegroups.api.TenantWorkers;
+import io.sluice.queuegroups.api.Recurrence;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
+import java.util.Map;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import io.sluice.queuegroups.api.QueueId;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import io.vertx.core.Context;
+import io.sluice.queuegroups.shard.append.Pending;
+import java.util.SequencedMap;
+import io.sluice.queuegroups.shard.stats.ShardStats;
+import java.util.Set;
+import io.sluice.queuegroups.api.Effect.SchedulesDue;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand.Advance;
 
 /**
- * Responds to {@link Effect.SchedulesDue} on the leader. It admits each occurrence like a publish of its tenant, and
- * computes the next due time. It may drop any request, because the machine repeats it.
+ * Responds to {@link SchedulesDue} on the leader. It admits each occurrence like a publish of its tenant, and has a
+ * worker compute the next due time. Requests wait here for the tenant's rates. Any other limit drops them, because the
+ * machine repeats them.
  *
- * <p>Safe for any thread.
+ * <p><em>Confined to:</em> the shard's context, except for {@link #ask}.
  */
 public final class ScheduleAdvancer {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduleAdvancer.class);
 
-    /** The most requests of one tenant that wait for a worker. */
-    private static final int MAX_WAITING = 1_024;
+    /** The most requests of one tenant that wait. */
+    private static final int MAX_WAITING = 20_000;
 
+    private static final int MAX_BATCH = 64;
+
+    /** A wait for a rate ends after this long, so that a raised limit takes effect. */
+    private static final long MAX_WAIT_MS = 1_000;
+
+    private final Context context;
+    private final ShardLeader leader;
     private final TenantLookup tenants;
     private final TenantWorkers workers;
-    private final Skips skips;
-    private final Consumer<ShardCommand> propose;
-    private final Map<Long, Integer> waitingCounts = new ConcurrentHashMap<>();
+    private final ShardStats stats;
 
-    /** Tells a tenant of skipped occurrences. */
-    public interface Skips {
-        void report(long tenantId, String queue, long count);
-    }
+    /** A tenant has an entry while one of its batches is with a worker, or waits for a rate. */
+    private final Map<Long, SequencedMap<Key, Request>> waiting = new HashMap<>();
 
-    public ScheduleAdvancer(TenantLookup tenants, TenantWorkers workers, Skips skips, Consumer<ShardCommand> propose) {
+    /** The time zones that were reported as missing. */
+    private final Set<String> missingZones = ConcurrentHashMap.newKeySet();
+
+    private record Key(QueueId queue, long hash) {}
+
+    private record Request(QueueId queue, SchedulesDue.Due due, long nowMs) {}
+
+    public ScheduleAdvancer(Context context, ShardLeader leader, TenantLookup tenants, TenantWorkers workers, ShardStats stats) {
+        this.context = context;
+        this.leader = leader;
         this.tenants = tenants;
         this.workers = workers;
-        this.skips = skips;
-        this.propose = propose;
+        this.stats = stats;
     }
 
-    public void ask(long groupId, Effect.SchedulesDue due) {
-        long tenantId = due.tenantId();
-        if (waitingCounts.getOrDefault(tenantId, 0) >= MAX_WAITING) {
-            return;
-        }
-        waitingCounts.merge(tenantId, 1, Integer::sum);
-        workers.work(tenantId, () -> {
-            waitingCounts.computeIfPresent(tenantId, (id, count) -> count == 1 ? null : count - 1);
-            advance(groupId, due);
-            return false;
+    /** Any thread. */
+    public void ask(long groupId, SchedulesDue asked) {
+        context.runOnContext(now -> {
+            boolean idle = !waiting.containsKey(asked.tenantId());
+            SequencedMap<Key, Request> requests = waiting.computeIfAbsent(asked.tenantId(), id -> new LinkedHashMap<>());
+            QueueId queue = new QueueId(groupId, asked.queueId());
+            for (SchedulesDue.Due due : asked.schedules()) {
+                if (requests.size() < MAX_WAITING) {
+                    requests.put(new Key(queue, due.hash()), new Request(queue, due, asked.nowMs()));
+                }
+            }
+            if (idle) {
+                admit(asked.tenantId(), requests);
+            }
         });
     }
 
-    private void advance(long groupId, Effect.SchedulesDue due) {
-        AdvanceSchedulesCommand command = respond(due, bytes -> tenants.admitOccurrence(due.tenantId(), bytes));
-        long skippedCount =
-                command.schedules().stream().mapToLong(Advance::skippedCount).sum();
-        if (skippedCount > 0) {
-            skips.report(due.tenantId(), tenants.address(due.tenantId(), groupId, due.queueId()), skippedCount);
+    /** Takes the first requests of one queue that the tenant's limits admit. */
+    private void admit(long tenantId, SequencedMap<Key, Request> requests) {
+        if (!requests.isEmpty() && isRefused(tenantId)) {
+            requests.values().removeIf(each -> each.due.occurs());
         }
-        if (!command.schedules().isEmpty()) {
-            propose.accept(command.forGroup(due.tenantId(), groupId));
+        if (requests.isEmpty() || !leader.leads()) {
+            waiting.remove(tenantId);
+            return;
+        }
+        List<Request> batch = new ArrayList<>();
+        QueueId queue = requests.firstEntry().getValue().queue;
+        long waitMs = 0;
+        while (waitMs == 0 && batch.size() < MAX_BATCH && !requests.isEmpty()) {
+            Request next = requests.firstEntry().getValue();
+            if (!next.queue.equals(queue)) {
+                break;
+            }
+            waitMs = next.due.occurs() ? tenants.reserveOccurrence(tenantId, next.due.bytes()) : 0;
+            if (waitMs == 0) {
+                batch.add(requests.pollFirstEntry().getValue());
+            }
+        }
+        if (batch.isEmpty()) {
+            context.owner().setTimer(Math.min(waitMs, MAX_WAIT_MS), fired -> admit(tenantId, requests));
+        } else {
+            compute(tenantId, batch, advances -> {
+                propose(tenantId, queue, advances);
+                admit(tenantId, requests);
+            });
         }
     }
 
-    /** @param admits decides on an occurrence of so many bytes */
-    public static AdvanceSchedulesCommand respond(Effect.SchedulesDue due, LongPredicate admits) {
-        List<Advance> advances = new ArrayList<>();
-        for (Effect.SchedulesDue.Due each : due.schedules()) {
+    private boolean isRefused(long tenantId) {
+        return tenants.isSuspended(tenantId) || tenants.isOverStorage(tenantId) || leader.lackOfRoom(tenantId, 0) != null;
+    }
+
+    /** Each schedule is a step of its own, since counting its skipped due times can take milliseconds. */
+    private void compute(long tenantId, List<Request> batch, Consumer<List<Advance>> then) {
+        Iterator<Request> rest = batch.iterator();
+        List<Advance> advances = new ArrayList<>(batch.size());
+        workers.work(tenantId, () -> {
+            Request request = rest.next();
             try {
-                if (!each.occurs() || admits.test(each.bytes())) {
-                    Recurrence.Step step = each.occurs()
-                            ? each.recurrence().step(each.dueMs(), due.nowMs())
-                            : new Recurrence.Step(each.recurrence().after(each.dueMs()), 0);
-                    advances.add(new Advance(each.hash(), each.revision(), step.dueMs(), step.skippedCount()));
+                advances.add(advanceOf(request.due, request.nowMs));
+            } catch (RuntimeException e) {
+                String zone = request.due.recurrence().repetition().zone();
+                if (missingZones.add(zone)) {
+                    LOG.warn("repeating schedules in the time zone '{}' wait: update this node's JDK", zone, e);
                 }
-            } catch (DateTimeException e) {
-                LOG.warn(
-                        "a repeating schedule waits, because this JVM lacks its time zone {}: update the JDK",
-                        each.recurrence().repetition().zone());
             }
+            if (!rest.hasNext()) {
+                context.runOnContext(now -> then.accept(advances));
+            }
+            return rest.hasNext();
+        });
+    }
+
+    private void propose(long tenantId, QueueId queue, List<Advance> advances) {
+        long skippedCount = advances.stream().mapToLong(Advance::skippedCount).sum();
+        if (skippedCount > 0) {
+            stats.reportSkipped(tenantId, tenants.address(tenantId, queue.groupId(), queue.queueId()), skippedCount);
         }
-        return new AdvanceSchedulesCommand(due.queueId(), advances);
+        if (!advances.isEmpty()) {
+            var command = new AdvanceSchedulesCommand(queue.queueId(), advances);
+            leader.propose(new Pending(command.forGroup(tenantId, queue.groupId()), null));
+        }
+    }
+
+    /** @throws java.time.DateTimeException if this JVM lacks the schedule's time zone */
+    public static Advance advanceOf(SchedulesDue.Due due, long nowMs) {
+        Recurrence.Step step = due.occurs()
+                ? due.recurrence().step(due.dueMs(), nowMs)
+                : new Recurrence.Step(due.recurrence().after(due.dueMs()), 0);
+        return new Advance(due.hash(), due.revision(), step.dueMs(), step.skippedCount());
     }
 }

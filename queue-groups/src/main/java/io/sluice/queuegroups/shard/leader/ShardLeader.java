@@ -359,6 +359,11 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         return intake.isShortOfDisk();
     }
 
+    /** As {@link Intake#lackOfRoom}. */
+    public @Nullable String lackOfRoom(long tenantId, long bytes) {
+        return intake.lackOfRoom(tenantId, bytes);
+    }
+
     /** A command of the node's own; {@code done} reports its outcome. */
     @Override
     public void propose(Pending pending) {

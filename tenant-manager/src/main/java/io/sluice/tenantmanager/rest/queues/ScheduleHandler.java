@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.queues;
 
+import java.util.Objects;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Message;
@@ -125,7 +126,7 @@ public record ScheduleHandler(
 
     private static ByteBuffer encode(JsonObject body, String id, Repetition repetition) {
         Map<String, String> headers = new TreeMap<>();
-        body.getJsonObject("headers", new JsonObject())
+        Objects.requireNonNullElseGet(body.getJsonObject("headers"), JsonObject::new)
                 .forEach(each -> headers.put(each.getKey(), (String) each.getValue()));
         Message message = Message.of(body.getString("body", ""))
                 .withKey(body.getString("key", ""))

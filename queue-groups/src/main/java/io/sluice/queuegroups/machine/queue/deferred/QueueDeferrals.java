@@ -235,7 +235,10 @@ public final class QueueDeferrals {
         return prepared.count() + schedules.count() + purge(releases);
     }
 
-    /** Moves the messages to another queue of the group. One whose id is in use there stays here. */
+    /**
+     * Moves the messages to another queue of the group. One whose id is in use there stays here. Such a schedule is
+     * dropped instead, since it would never end, and its job would run twice.
+     */
     public void moveTo(QueueDeferrals other) {
         ScheduledMessages staying = new ScheduledMessages();
         scheduled.forEachInOrder(run -> {
@@ -248,8 +251,10 @@ public final class QueueDeferrals {
         for (RepeatingSchedule each : List.copyOf(schedules.all())) {
             if (other.schedules.find(each.hash()) == null && !other.scheduled.has(each.hash())) {
                 other.schedules.adopt(each);
-                schedules.remove(each.hash());
+            } else {
+                context.ledger().release(each.run());
             }
+            schedules.remove(each.hash());
         }
         for (Prepared each : List.copyOf(prepared.all())) {
             if (other.prepared.add(each)) {

@@ -40,7 +40,7 @@ public final class RepeatingSchedules {
     /** The least time that the leader has for its response. */
     private static final long LEADER_PAUSE_MS = 512;
 
-    private static final int MAX_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 8;
     private static final int UNITS_EACH = 8;
 
     private final StateMap<RepeatingSchedule> byPosition = new StateMap<>();
@@ -136,8 +136,9 @@ public final class RepeatingSchedules {
 
     void setPaused(RepeatingSchedule schedule, boolean paused, long nowMs) {
         if (schedule.paused() != paused) {
-            set(new RepeatingSchedule(
-                    schedule.run(), schedule.recurrence(), paused, start(paused, nowMs), schedule.history()));
+            // An occurrence of a paused schedule was made due on purpose.
+            Next next = !paused && schedule.next().occurs() ? schedule.next() : start(paused, nowMs);
+            set(new RepeatingSchedule(schedule.run(), schedule.recurrence(), paused, next, schedule.history()));
         }
     }
 
