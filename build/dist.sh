@@ -35,13 +35,16 @@ compress() {
 copy() { tar -cf - --exclude={target,node_modules,__pycache__} "$@" | tar -xpf - -C "$folder"; }
 
 # add_repository PATH lets each example project find the libraries at that path, which starts at the archive's root.
+# Without the update policy, Maven would remember for a day that the archive was not unpacked yet.
 add_repository() {
   local project
   for project in "${PROJECTS[@]}"; do
     awk -v path="$1" '/^  <dependencyManagement>/ {
       print "  <!-- Sluice comes from the unpacked archive of its libraries. In a copy, name your own repository. -->"
       print "  <repositories>\n    <repository>\n      <id>sluice-libraries</id>"
-      print "      <url>${project.baseUri}../../" path "</url>\n    </repository>\n  </repositories>\n"
+      print "      <url>${project.baseUri}../../" path "</url>"
+      print "      <releases>\n        <updatePolicy>always</updatePolicy>\n      </releases>"
+      print "    </repository>\n  </repositories>\n"
     } { print }' "$project/pom.xml" >"$folder/$project/pom.xml"
   done
 }

@@ -6,7 +6,7 @@
 # Usage: [SHARE=TEXT] run.sh
 # With SHARE, it tries only one of these three applications or the README's tools for operators, as the text chooses.
 # Needs the classes of `./mvnw verify`, npm, curl, and Debian's python3-venv and python3-websockets.
-set -euo pipefail
+set -Eeuo pipefail
 cd "$(dirname "$0")/../.."
 
 [ -d app/target/classes ] || { echo 'there are no compiled classes: run ./mvnw -B verify first' >&2 && exit 2; }
@@ -36,6 +36,7 @@ finish() {
   rm -rf "$WORK"
 }
 trap finish EXIT
+trap 'echo "failed in line $LINENO: $BASH_COMMAND" >&2' ERR
 
 # start NAME COMMAND… runs a command in the background, with its output in NAME.log.
 start() {
@@ -155,7 +156,12 @@ check_shaded_jar() {
 test_example_projects() {
   local project
   forget_sluice
-  mvn -f "$NODE/testkit/vertx-example" validate >"$WORK/examples.log"
+  # The node's copy must fail only until the libraries are unpacked beside it.
+  mv "$LIBRARIES" "$WORK/absent"
+  mvn -f "$NODE/testkit/vertx-example" validate >"$WORK/examples.log" 2>&1 || true
+  grep -q 'Non-resolvable import POM' "$WORK/examples.log"
+  mv "$WORK/absent" "$LIBRARIES"
+  mvn -f "$NODE/testkit/vertx-example" validate >"$WORK/examples.log" 2>&1
   forget_sluice
   (follow "$LIBRARIES" 1) >"$WORK/examples.log" 2>&1
   for project in "$LIBRARIES"/{testkit,connectors}/*; do
