@@ -107,12 +107,7 @@ public final class Delivery {
      */
     public Message toMessage() {
         int flags = MessageFormat.flags(messages(), position);
-        Map<String, String> headers = headers();
-        LastFailure failure = LastFailure.of(headers);
-        if (failure != null) {
-            headers = new LinkedHashMap<>(headers);
-            headers.keySet().removeAll(failure.headers().keySet());
-        }
+        Map<String, String> headers = LastFailure.removeFrom(headers());
         return new Message(
                 MessageReader.body(messages(), position),
                 key(),

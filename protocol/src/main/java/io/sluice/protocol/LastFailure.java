@@ -1,5 +1,6 @@
 package io.sluice.protocol;
 
+import java.util.List;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -94,6 +95,16 @@ public record LastFailure(String reason, long timestampMs, String consumer) {
         return MessageFormat.headerPosition(buffer, position, REASON_NAME) < 0
                 ? null
                 : of(MessageReader.headers(buffer, position));
+    }
+
+    /** Returns a delivery's headers without those that describe its failure, for a message that is published again. */
+    public static Map<String, String> removeFrom(Map<String, String> headers) {
+        if (of(headers) == null) {
+            return headers;
+        }
+        Map<String, String> others = new LinkedHashMap<>(headers);
+        others.keySet().removeAll(List.of(REASON_HEADER, TIME_HEADER, CONSUMER_HEADER));
+        return others;
     }
 
     /** Returns the three headers that describe this failure. */

@@ -81,7 +81,10 @@ final class RedriveRunner {
                                 ? ""
                                 : ": the target queue of the others is full or missing (--to names another"
                                         + " queue), or they have left meanwhile");
-        admin.done(AdminApi.JSON.createObjectNode().put("moved", moved).put("left", matched - moved), text);
+        if (after > 0) {
+            admin.say("more messages have arrived meanwhile, so some were not examined: list the groups again");
+        }
+        admin.done(AdminApi.JSON.createObjectNode().put("moved", moved).put("left", matched - moved).put("examinedAll", after == 0), text);
     }
 
     /** For example {@code sent back 1200 of 5000 messages, 100 a second: 38 s left}. */

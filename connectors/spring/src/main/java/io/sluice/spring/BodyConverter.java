@@ -1,5 +1,6 @@
 package io.sluice.spring;
 
+import io.sluice.protocol.LastFailure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sluice.protocol.Message;
@@ -59,6 +60,6 @@ final class BodyConverter {
         texts.keySet().removeAll(SluiceHeaders.ALL);
         Object given = headers.get(SluiceHeaders.KEY);
         String key = given instanceof byte[] bytes ? new String(bytes, UTF_8) : Objects.toString(given, message.key());
-        return message.withHeaders(texts).withKey(key);
+        return message.withHeaders(LastFailure.removeFrom(texts)).withKey(key);
     }
 }

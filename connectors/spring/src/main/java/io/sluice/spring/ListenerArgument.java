@@ -1,5 +1,6 @@
 package io.sluice.spring;
 
+import io.sluice.protocol.LastFailure;
 import io.sluice.client.Delivery;
 import io.sluice.protocol.Message;
 import java.lang.reflect.Type;
@@ -71,7 +72,7 @@ final class ListenerArgument {
             return delivery -> delivery;
         } else if (raw == Message.class) {
             return delivery ->
-                    Message.of(delivery.body()).withKey(delivery.key()).withHeaders(delivery.headers());
+                    Message.of(delivery.body()).withKey(delivery.key()).withHeaders(LastFailure.removeFrom(delivery.headers()));
         } else if (raw == org.springframework.messaging.Message.class) {
             Part body = body(type.getGeneric(0), true);
             return delivery ->

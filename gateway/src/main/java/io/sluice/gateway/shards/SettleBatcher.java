@@ -71,6 +71,9 @@ public final class SettleBatcher {
     private Map<Integer, FailureReason> gatheredReasons = Map.of();
 
     private long reasonBytes;
+    /** How many tags of the current frame have got its reason. */
+    private long explainedTags;
+
     private final ArrayDeque<Batch> unsent = new ArrayDeque<>();
     private int gatheredCount;
     private long gatheredTags;
@@ -140,6 +143,7 @@ public final class SettleBatcher {
     /** Counts one ACK or NACK frame; call it after its ranges were added. */
     public void frameDone() {
         frames++;
+        explainedTags = 0;
         // Each message that gets a reason becomes a run of its own.
         double runs = gatheredReasons.isEmpty() ? gatheredTags / tagsPerRun : gatheredTags;
         if (runs >= MAX_RUNS || gatheredReasons.size() >= FailureReasons.MAX_COUNT) {
@@ -183,8 +187,13 @@ public final class SettleBatcher {
         gatheredCount++;
     }
 
-    /** Adds a nack with its reason. */
+    /** Adds a nack with its reason, unless earlier ranges of its frame have reached the limit of messages with it. */
     public void add(Settlement nack, FailureReason reason) {
+        if (explainedTags >= FailureReasons.MAX_MESSAGES) {
+            add(nack.outcome(), nack.reason(), nack.delayMs(), nack.firstTag(), nack.lastTag());
+            return;
+        }
+        explainedTags += Math.min(FailureReasons.MAX_MESSAGES, nack.lastTag() - nack.firstTag() + 1);
         gatheredReasons = gatheredReasons.isEmpty() ? new HashMap<>() : gatheredReasons;
         gatheredReasons.put(gathered.size(), reason);
         reasonBytes += reason.heapBytes();

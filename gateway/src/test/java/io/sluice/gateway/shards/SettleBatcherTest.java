@@ -1,5 +1,6 @@
 package io.sluice.gateway.shards;
 
+import io.sluice.queuegroups.api.command.FailureReason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.ClientTags;
@@ -166,5 +167,35 @@ final class SettleBatcherTest {
         public boolean mayWait(long unappliedAcks) {
             return unappliedAcks < 3;
         }
+    }
+
+    @Test
+    void aNackGivesItsReasonOnlyToItsFirstRanges() {
+        List<SettleCommand> made = new ArrayList<>();
+        SettleBatcher batcher = new SettleBatcher(
+                new SettleBatcher.Target() {
+                    @Override
+                    public ShardCommand command(SettleCommand settle) {
+                        made.add(settle);
+                        return settle.from(1, 1, 1, 1);
+                    }
+
+                    @Override
+                    public void send(ShardCommand command) {}
+
+                    @Override
+                    public boolean mayWait(long unappliedAcks) {
+                        return false;
+                    }
+                },
+                1);
+        for (long first : new long[] {1, 1_001, 2_001, 3_001}) {
+            batcher.add(new Settlement(Outcome.DISCARD, 0, first, first + 599), FailureReason.of("no", "me"));
+            if (first > 2_000) {
+                batcher.frameDone();
+            }
+        }
+        batcher.flushAll();
+        assertThat(made.stream().flatMap(each -> each.reasons().numbers().stream())).containsExactly(1, 1, 0, 1);
     }
 }

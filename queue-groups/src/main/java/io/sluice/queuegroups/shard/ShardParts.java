@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.config.LogSettings;
 import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
@@ -233,6 +234,14 @@ final class ShardParts {
     }
 
     /** Any thread. */
+    /** A nack must pass every limit, so it loses its reasons where a publish would be refused. */
+    private ShardCommand withinLimits(ShardCommand command) {
+        boolean lacksRoom = FailureReasons.areIn(command)
+                && (env.tenants().isOverStorage(command.tenantId())
+                        || leader.lackOfRoom(command.tenantId(), command.sizeBytes()) != null);
+        return lacksRoom ? FailureReasons.removeFrom(command) : command;
+    }
+
     private ScheduleAdvancer newAdvancer() {
         return new ScheduleAdvancer(context, leader, env.tenants(), node.threads().bodies(), shardStats);
     }
@@ -253,7 +262,7 @@ final class ShardParts {
                 queue,
                 new Intake(queue, bounds, node.stats())
                         .exempting(this::onlyFrees)
-                        .completing((command, version) -> node.complete(command, shard, version)),
+                        .completing((command, version) -> node.complete(withinLimits(command), shard, version)),
                 outbox(),
                 new ShardMeters(env.meters(), shard, node.stats()),
                 Proposer.Limits.of(batchBytes, settings),

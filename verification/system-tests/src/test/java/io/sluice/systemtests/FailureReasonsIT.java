@@ -1,5 +1,7 @@
 package io.sluice.systemtests;
 
+import io.sluice.testsupport.Eventually;
+import io.sluice.client.Publisher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.client.ClientListener;
@@ -223,5 +225,20 @@ class FailureReasonsIT {
                     .isTrue();
         }
         assertThat(deadReasons(team, 1)).containsExactly("no such order");
+    }
+
+    @Test
+    void aTenantOverItsStorageQuotaNacksWithoutReasons() throws Exception {
+        Team team = team(1, "'maxDeliveries':1");
+        team.publish(WORK, List.of(Message.of("x".repeat(5_000)), Message.of("pushed")));
+        team.asOperator("PATCH", "", "{'limits':{'storageBytes':1000}}");
+        try (SluiceClient client = SluiceClient.connect(options(team).listener(ClientListener.NONE).build())) {
+            team.define("jobs/probe", "'maxDeliveries':1");
+            Publisher publisher = client.publisher("jobs");
+            Eventually.gets(() -> publisher.publish("probe", Message.of("")).handle((stored, refused) -> refused != null).join());
+            next(client.receiver(WORK)).receipt().discard("too late").get();
+            client.consumer(WORK, ConsumerOptions.DEFAULT, delivery -> delivery.discard("too late"));
+            assertThat(deadReasons(team, 2)).containsExactly("", "");
+        }
     }
 }

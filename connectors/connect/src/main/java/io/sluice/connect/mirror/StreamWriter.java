@@ -132,7 +132,8 @@ final class StreamWriter implements AutoCloseable {
     }
 
     private static Message copy(Delivery delivery, boolean withHeaders) {
-        Message plain = delivery.toMessage();
+        // A stream of dead letters stores their reasons as headers, which toMessage removes.
+        Message plain = delivery.toMessage().withHeaders(delivery.headers());
         Map<String, String> headers = new LinkedHashMap<>(plain.headers());
         headers.put(OFFSET_HEADER, Long.toString(delivery.offset()));
         headers.put(TIME_HEADER, Long.toString(delivery.timestampMs()));

@@ -1,5 +1,6 @@
 package io.sluice.connect.sink;
 
+import io.sluice.protocol.LastFailure;
 import io.sluice.client.DamagedBodyException;
 import io.sluice.client.Delivery;
 import io.sluice.connect.jdbc.ForeignKey;
@@ -205,7 +206,7 @@ final class TableWriter {
                 spec.queue(),
                 "sink-offset",
                 String.valueOf(delivery.offset()));
-        Map<String, String> all = new LinkedHashMap<>(delivery.headers());
+        Map<String, String> all = new LinkedHashMap<>(LastFailure.removeFrom(delivery.headers()));
         all.putAll(own);
         Message letter = asSent(delivery).withKey(delivery.key()).withHeaders(all);
         return MessageWriter.problem(letter) == null ? letter : letter.withHeaders(own);

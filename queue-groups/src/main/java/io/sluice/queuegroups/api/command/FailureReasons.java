@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.api.command;
 
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +22,10 @@ public record FailureReasons(List<Integer> numbers, int count, ByteBuffer messag
     public static final int FLAG = 0x10;
     /** A gateway begins a new command after this many reasons, so that commands stay small. */
     public static final int MAX_COUNT = 32;
-    /** One nack gives its reason to at most this many messages, because each of them becomes a run of its own. */
+    /**
+     * A range of tags gives its reason to at most this many messages, because each becomes a run of its own. Once a
+     * nack has reached this number, its further ranges have no reason.
+     */
     public static final int MAX_MESSAGES = 1_000;
 
     /** @param bySettlement the reasons by the index of their settlement */
@@ -43,6 +48,25 @@ public record FailureReasons(List<Integer> numbers, int count, ByteBuffer messag
                 each.stream().mapToInt(ByteBuffer::remaining).sum());
         each.forEach(all::put);
         return new FailureReasons(numbers, each.size(), all.flip());
+    }
+
+    /** Returns whether the command is a settlement with reasons. */
+    public static boolean areIn(ShardCommand command) {
+        return (command.type() == CommandType.SETTLE || command.type() == CommandType.SETTLE_RECEIPTS)
+                && (command.flags() & FLAG) != 0;
+    }
+
+    /** Returns the same settlements without their reasons. */
+    public static ShardCommand removeFrom(ShardCommand command) {
+        PayloadReader in = new PayloadReader(command);
+        Payload plain;
+        if (command.type() == CommandType.SETTLE) {
+            SettleCommand old = SettleCommand.read(in);
+            plain = new SettleCommand(old.epoch(), old.lastFrame(), old.frames(), old.settlements(), old.sent(), old.timeoutState());
+        } else {
+            plain = new SettleReceiptsCommand(SettleReceiptsCommand.read(in).settlements());
+        }
+        return plain.from(command.tenantId(), command.groupId(), command.origin(), command.sender());
     }
 
     int flags() {
