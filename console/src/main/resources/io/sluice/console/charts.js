@@ -49,10 +49,10 @@ export function chart(element, names, data, marks = [], height = 220, shown = PL
         width: element.clientWidth || 600,
         height,
         ...(shown.zone ? { tzDate: (at) => uPlot.tzDate(new Date(at * 1000), shown.zone) } : {}),
-        padding: [12, shown.zone ? 24 : 48, 0, 0],
+        padding: [12, 32, 0, 0],
         scales: { y: { range: (u, low, high) => [0, Math.max(high * 1.1, 1)] } },
         axes: [
-          { ...axis, values: (u, ticks) => ticks.map((at) => shown.moment(at * 1000)), space: 110, size: 28 },
+          { ...axis, values: (u, ticks) => ticks.map((at) => shown.moment(at * 1000)), space: 90, size: 44 },
           { ...axis, values: (u, ticks) => ticks.map((at) => shown.value(at)), size: 64 },
         ],
         series: [

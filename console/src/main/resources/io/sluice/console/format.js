@@ -60,8 +60,8 @@ export function time(iso) {
   return (then.toDateString() === new Date(Date.now()).toDateString() ? clock : date).format(then);
 }
 
-/** A time of day with its zone, for the axis of a chart. */
-export const tick = (ms) => (ms % 60_000 === 0 ? minute : clock).format(ms);
+/** A time of day with its zone in a second line, for the axis of a chart. */
+export const tick = (ms) => (ms % 60_000 === 0 ? minute : clock).format(ms).replace(/\s/, "\n");
 
 /** The value of a limit, in its own unit. */
 export function limit(name, value) {

@@ -195,12 +195,16 @@ export function table(columns, rows, empty = "Nothing here yet.") {
   if (rows.length === 0) return html`<p class="empty">${empty}</p>`;
   const headings = columns.map(([heading, , ...kind]) => html`
     <th scope="col" class=${kind.join(" ")}>${heading || html`<span class="hidden">Actions</span>`}</th>`);
-  const cells = (row) => columns.map(([, cell, ...kind]) => html`<td class=${kind.join(" ")}>${cell(row)}</td>`);
+  const cells = (row) => columns.map(([heading, cell, ...kind]) => html`<td class=${kind.join(" ")}
+    data-label=${heading && typeof heading === "string" ? heading : nothing}>${cell(row)}</td>`);
   return html`<div class="scroll"><table>
     <thead><tr>${headings}</tr></thead>
     <tbody>${rows.map((row) => html`<tr>${cells(row)}</tr>`)}</tbody>
   </table></div>`;
 }
+
+/** A table whose rows become labelled blocks on a small screen, for rows with several long texts. */
+export const cards = (columns, rows, empty) => html`<div class="cards">${table(columns, rows, empty)}</div>`;
 
 /** Has the browser save a Blob as a file. */
 export function save(name, blob) {

@@ -1,7 +1,7 @@
 // The scheduled and prepared messages and the repeating schedules of one queue, and the decisions about them.
 
 // @ts-expect-error The node serves this module from a library.
-import { html, nothing } from "../lit-html.js";
+import { html } from "../lit-html.js";
 import { call, mayWith } from "../api.js";
 import { bytes, count, interval } from "../format.js";
 import { reload } from "../store.js";
@@ -106,7 +106,9 @@ export function deferredColumns(path, address, state, content) {
   /** @param {Row} row */
   const buttons = (row) => allowed.filter((each) => each.applies?.(row) ?? true)
     .map((each) => button(path, state, each, row));
-  return [["Id", (row) => name(row.id)], ...COLUMNS[state], ...content, ["", (row) => row.gone ?? buttons(row)]];
+  return [
+    ["Id", (row) => name(row.id), "text"], ...COLUMNS[state], ...content, ["", (row) => row.gone ?? buttons(row)],
+  ];
 }
 
 /** @param {string} path @param {string} state @param {Decision} decision @param {Row} row */

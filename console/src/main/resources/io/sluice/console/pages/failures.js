@@ -83,9 +83,10 @@ async function examineMore(path, all) {
 async function sendBack({ path, depth }, { id }) {
   const route = `${path}/failures/${id}/redrive`;
   const total = { messages: 0, matched: 0, examined: 0 };
-  let next = null;
+  let next = /** @type {unknown} */ (null);
   // A message that fails again returns to the end of this queue, and must not go back in a loop.
   do {
+    /** @type {string} */
     const step = next === null ? route : withQuery(route, { after: next });
     const done = await patiently(() => call("POST", step, {}));
     total.messages += done.messages;
@@ -127,15 +128,15 @@ export function failureGroups(place, all) {
     (cause ? `${givenNames(place.tenant, source || "a deleted queue")}: ${CAUSES[cause] ?? cause}` : "–");
   /** @type {[string, (group: Group) => unknown, string][]} */
   const columns = [
-    ["Reason", (group) => html`${described(group)} <div class="faint narrow note">${origin(group)}</div>`, "text"],
+    ["Reason", described, "text"],
     ["Messages", (group) => count(group.messages), "number"],
-    ["Came from", origin, "wide"],
+    ["Came from", origin, ""],
     ["First", (group) => ui.moment(group.first), "wide"],
-    ["Last", (group) => ui.moment(group.last), "wide"],
+    ["Last", (group) => ui.moment(group.last), ""],
     ["", (group) => (place.maySend && group.source ? sendButton(place, all, group) : nothing), ""],
   ];
   const more = ui.act(FORM, () => examineMore(place.path, all));
-  return html`${ui.trouble(FORM)} ${ui.table(columns, all.groups, "There is no message here.")}
+  return html`${ui.trouble(FORM)} ${ui.cards(columns, all.groups, "There is no message here.")}
     <p class="buttons">
       <button ?disabled=${ui.busy(FORM)} @click=${ui.act(FORM, () => reload(`${place.path}/failures`))}>Refresh</button>
       ${all.next === null ? nothing : html`<button ?disabled=${ui.busy(FORM)} @click=${more}>Examine more</button>`}

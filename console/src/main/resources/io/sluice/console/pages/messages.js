@@ -82,13 +82,16 @@ function pageOf(view, { messages: rows, next }) {
     : columns(view, state === "ready", [...failureColumns(rows), ...dead.columns(state)]);
   const first = { state, ...(newest ? { order: "newest" } : {}) };
   const button = (text, wanted) => html`<a class="button" href=${linkTo(view, wanted)}>${text}</a>`;
-  return html`${ui.table(shownColumns, rows, "There is no message here.")}
+  const table = isDeferred(state) ? ui.cards : tableFor(rows);
+  return html`${table(shownColumns, rows, "There is no message here.")}
     <p class="buttons">
       ${download(address, rows)}
       ${after ? button(newest ? "From the newest" : "From the beginning", first) : nothing}
       ${next === null ? nothing : button("Next", { ...first, after: next })}
     </p>`;
 }
+
+const tableFor = (rows) => (rows.some((row) => row.deadLetter || row.lastFailure) ? ui.cards : ui.table);
 
 function order(view) {
   const { newest, after, own } = view;
@@ -108,10 +111,10 @@ function matches(view, found) {
   const inQueue = found.filter(({ state }) => !isDeferred(state));
   const own = [where, ...failureColumns(inQueue), ...view.dead.columns("ready")];
   return html`${inQueue.length > 0 || waiting.length === 0
-      ? ui.table(columns(view, true, own), inQueue, "No match.")
+      ? tableFor(inQueue)(columns(view, true, own), inQueue, "No match.")
       : nothing}
     ${waiting.map(([state, rows]) => html`<h3>${label(state)}</h3> ${ui.trouble(`${view.home}/${state}`)}
-      ${ui.table(deferredColumns(view.home, view.address, state, contentColumns()), rows)}`)}
+      ${ui.cards(deferredColumns(view.home, view.address, state, contentColumns()), rows)}`)}
     <p class="buttons">${download(view.address, found)}</p>`;
 }
 

@@ -66,6 +66,17 @@ export function sharing(data) {
     ${ui.loaded(made, (/** @type {{offers: Offer[]}} */ found) => madeOffers(tenant, found.offers, queues))}`;
 }
 
+/** Names a tenant's stalled links on its overview. @param {string} tenant */
+export function stalledLinks(tenant) {
+  /** @type {Link[]} */
+  const all = use(`tenants/${tenant}/links`, QUEUE_PAGE_EVERY_MS).data?.links ?? [];
+  const sources = all.filter((link) => link.state === "stalled").map((link) => link.source);
+  if (sources.length === 0) return nothing;
+  return html`<section class="finding warning text">
+    <a href="#tenant/${tenant}/sharing">${several(sources.length, "stalled link")}</a>: ${sources.join(", ")}.
+  </section>`;
+}
+
 /**
  * Says on a queue's page that the queue is offered, or fed by links. Says nothing while the lists cannot be loaded.
  *

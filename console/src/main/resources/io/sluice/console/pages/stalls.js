@@ -50,7 +50,9 @@ const link = ({ tenant, name, ageMs }) => html`
  */
 function list(heading, all, row, more) {
   if (!all?.count) return nothing;
-  const shown = expanded.has(heading) ? all.named : all.named.slice(0, SHOWN_AT_FIRST);
+  // By name, since the order by age changes with each report of a shard.
+  const shown = all.named.slice(0, expanded.has(heading) ? undefined : SHOWN_AT_FIRST)
+    .sort((a, b) => `${a.tenant}/${a.name}`.localeCompare(`${b.tenant}/${b.name}`));
   const toggle = () => {
     if (!expanded.delete(heading)) expanded.add(heading);
     ui.refresh();

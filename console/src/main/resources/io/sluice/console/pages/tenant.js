@@ -20,7 +20,7 @@ import { limits } from "./limits.js";
 import { ownership } from "./ownership.js";
 import { placement } from "./placement.js";
 import { sessions } from "./sessions.js";
-import { sharing } from "./sharing.js";
+import { sharing, stalledLinks } from "./sharing.js";
 import { transactions } from "./transactions.js";
 import { definition } from "./definition.js";
 import { queuePage } from "./queue.js";
@@ -126,7 +126,11 @@ const row = (name) => tenantNow(name).tenant;
 
 function overview({ tenant: name, groups }) {
   const { tenant: now, finding: found } = tenantNow(name);
-  return html`${found ? finding(found, true) : nothing} ${troubled({ tenant: name, groups })} ${ignoredNotice(name)}
+  const warnings = [troubled({ tenant: name, groups }), stalledLinks(name)];
+  // That the tenant is not throttled stays true, but must not look as if all were well.
+  const isOvershadowed = found?.severity === "fine" && warnings.some((warning) => warning !== nothing);
+  const shown = isOvershadowed ? { ...found, severity: "neutral" } : found;
+  return html`${shown ? finding(shown, true) : nothing} ${warnings} ${ignoredNotice(name)}
     <dl class="figures">
       <div><dt>Published</dt><dd>${count(now.published ?? 0)}/s</dd></div>
       <div><dt>Delivered</dt><dd>${count(now.delivered ?? 0)}/s</dd></div>

@@ -12,6 +12,7 @@ import io.sluice.protocol.Repetition;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import io.sluice.testsupport.Eventually;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -88,16 +89,29 @@ class MessagesPageIT {
         browser.agree();
         browser.sees("The message is cancelled");
         assertThat(browser.buttons()).doesNotContain("Cancel…");
+
+        // The ready message has no consumer.
+        Eventually.gets(() -> {
+            JsonObject now = new JsonObject(node.admin("GET", "/v1/now", ""));
+            return now.getJsonObject("stuckQueues").encode().contains("orders/unpaid")
+                    && !now.getJsonObject("finding").getString("severity").equals("fine");
+        });
     }
 
     @Test
     void messagesAreMadeDueAndSchedulesArePausedResumedAndCancelled() throws Exception {
         shop.createQueue("orders/reports");
         var publisher = shop.connect().publisher("orders");
-        publisher.defer("reports", Message.of("once"), Deferral.afterDelay("later", HOUR_MS)).join();
-        publisher.repeat("reports", Message.of("often"), "often", Repetition.every(Duration.ofMinutes(90))).join();
+        publisher
+                .defer("reports", Message.of("once"), Deferral.afterDelay("later", HOUR_MS))
+                .join();
+        publisher
+                .repeat("reports", Message.of("often"), "often", Repetition.every(Duration.ofMinutes(90)))
+                .join();
         Repetition yearly = Repetition.cron("30 2 1 1 *", ZoneId.of("America/Argentina/Buenos_Aires"));
-        publisher.repeat("reports", Message.of("<b>yearly</b>"), MARKUP + "W".repeat(100), yearly).join();
+        publisher
+                .repeat("reports", Message.of("<b>yearly</b>"), MARKUP + "W".repeat(100), yearly)
+                .join();
         openQueues();
         browser.sees("+2 repeating");
         browser.click("orders/reports");
@@ -108,7 +122,8 @@ class MessagesPageIT {
 
         browser.click("Repeating");
         browser.sees("every 90 min");
-        assertThat(browser.text()).contains(MARKUP, "30 2 1 1 *", "in America/Argentina/Buenos_Aires", "11:00 GMT+5:30");
+        assertThat(browser.text())
+                .contains(MARKUP, "30 2 1 1 *", "in America/Argentina/Buenos_Aires", "11:00 GMT+5:30");
         browser.first("tbody button").click();
         browser.seesFirst("td strong", "paused");
         browser.fitsAPhone("schedules");
@@ -177,7 +192,7 @@ class MessagesPageIT {
 
     @Test
     void deadLettersSayWhyTheyFailedAndGoBackByReason() throws Exception {
-        shop.createQueue("orders/dead");
+        shop.createQueue("orders/dead", "{\"partitions\":2}");
         shop.createQueue("orders/jobs", "{\"deadLetterQueue\":\"dead\",\"partitions\":2}");
         var client = shop.connect();
         String longReason = MARKUP + " \u202Eright to left " + "W".repeat(600);

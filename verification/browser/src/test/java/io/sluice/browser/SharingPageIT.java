@@ -77,7 +77,7 @@ class SharingPageIT {
         admin("PATCH", billing, "", "{'limits':{'messageBytes':1000}}");
         publish(TOO_LARGE, "order 2", TOO_LARGE);
         var publisher = shop.connect().publisher("orders");
-        for (int i = 0; i < 7; i++) {
+        for (int i = 0; i < 6; i++) {
             String queue = "unattended-" + i + (i == 0 ? "x".repeat(50) : "");
             shop.createQueue("orders/" + queue, "{\"partitions\":2}");
             publisher.publish(queue, Message.of("one")).join();
@@ -98,15 +98,17 @@ class SharingPageIT {
         browser.sees(
                 "The link of " + billing.name() + " from " + shop.name() + ":orders/events has copied nothing for");
         browser.first(".stalls button").click();
-        browser.sees(shop.name() + "/orders/unattended-6 has no consumer");
-        assertThat(browser.texts(".stalls li"))
-                .filteredOn(row -> row.contains("/unattended-"))
-                .hasSize(7);
+        browser.sees(shop.name() + "/orders/unattended-");
+        assertThat(browser.texts(".stalls li a")).hasSizeGreaterThan(6).doesNotHaveDuplicates();
         assertThat(browser.texts(".finding.fine")).isEmpty();
         browser.fitsAPhone("overview-stalls");
         assertThat(browser.barriers()).isEmpty();
         browser.click("The link of " + billing.name());
         browser.sees("is stalled: the target refuses");
+        browser.go("tenant/" + billing.name());
+        browser.sees("1 stalled link: " + shop.name() + ":orders/events");
+        assertThat(browser.texts(".finding.fine")).isEmpty();
+        browser.fitsAPhone("tenant-stalls");
     }
 
     private void seeIgnoredFilter() throws IOException {

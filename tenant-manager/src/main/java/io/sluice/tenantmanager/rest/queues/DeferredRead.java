@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
  *
  * @param query asks for whole bodies if and only if it serves a search
  */
-record DeferredRead(DataShards shards, GroupRecord home, DeferredPage.Query query, DeferredItems items) implements PageSource {
+record DeferredRead(DataShards shards, GroupRecord home, DeferredPage.Query query, DeferredItems items)
+        implements PageSource {
     @Override
     public Future<PeekedMessages> read() {
         return read(query);

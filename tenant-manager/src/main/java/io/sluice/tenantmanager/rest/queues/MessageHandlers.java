@@ -121,7 +121,11 @@ public final class MessageHandlers {
         QueueId queue = new QueueId(at.group().id(), at.queue().id());
         boolean whole = isSearch(request);
         DeferredPage.Query query = DeferredPage.Query.of(at.tenant().id(), queue, part, after, limit, whole);
-        start(request, at, limit, () -> new DeferredRead(shards, at.group(), query, new DeferredItems(showsContent(request))));
+        start(
+                request,
+                at,
+                limit,
+                () -> new DeferredRead(shards, at.group(), query, new DeferredItems(showsContent(request))));
     }
 
     private void peekNewest(Request request) {
