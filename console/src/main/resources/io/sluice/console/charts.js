@@ -52,7 +52,8 @@ export function chart(element, names, data, marks = [], height = 220, shown = PL
         padding: [12, 32, 0, 0],
         scales: { y: { range: (u, low, high) => [0, Math.max(high * 1.1, 1)] } },
         axes: [
-          { ...axis, values: (u, ticks) => ticks.map((at) => shown.moment(at * 1000)), space: 90, size: 44 },
+          { ...axis, values: (u, ticks) => ticks.map((at) => shown.moment(at * 1000)), space: 90,
+            size: shown.zone ? 28 : 44 },
           { ...axis, values: (u, ticks) => ticks.map((at) => shown.value(at)), size: 64 },
         ],
         series: [

@@ -41,14 +41,14 @@ const lastFailure = ({ lastFailure: failure }) => (failure
   ? html`${reason(failure.reason)} <div class="faint note">${ui.moment(failure.time)}${failure.consumer
     ? html`, consumer <bdi class="name">${failure.consumer}</bdi>`
     : nothing}</div>`
-  : nothing);
+  : "–");
 
 /** Returns the column if one of the messages needs it. @param {{lastFailure?: Failure}[]} messages */
 export const failureColumns = (messages) =>
   (messages.some((message) => message.lastFailure) ? [["Last failure", lastFailure, "text"]] : []);
 
 /** Repeats a request that the tenant's rate limits have refused. @template T @param {() => Promise<T>} request */
-async function patiently(request) {
+export async function patiently(request) {
   for (let retries = 0; ; retries++) {
     try {
       return await request();
@@ -105,7 +105,7 @@ function sendButton(place, all, group) {
   const send = ui.act(FORM, async () => {
     const text = html`<p>${group.pattern ? reason(group.pattern) : withoutReason()}</p>
       <p>They go to <bdi>${givenNames(place.tenant, group.source)}</bdi>, and their failures count from 0.
-        ${all.next === null ? nothing : "So do those of this group that were not examined yet."}</p>`;
+        ${all.next === null ? nothing : "This includes messages that were not examined yet."}</p>`;
     const title = `Send ${all.next === null ? "" : "at least "}${several(group.messages, "message")} back?`;
     if (!(await ui.confirm({ title, text, action: "Send back", typed: undefined }))) return;
     try {

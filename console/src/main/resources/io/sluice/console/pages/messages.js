@@ -7,7 +7,7 @@ import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { deadLetters } from "./dead-letters.js";
 import { DEFERRED_STATES, deferredColumns, isDeferred } from "./deferred.js";
-import { failureColumns, failureGroups } from "./failures.js";
+import { failureColumns, failureGroups, patiently } from "./failures.js";
 import { inPartition } from "./partitions.js";
 import { search } from "./search.js";
 
@@ -33,7 +33,9 @@ export function messages(data, group, queue, query, figures) {
     dead: deadLetters(data, group, queue),
   };
   const path = pagePath(view);
-  const entry = use(`${path} ${view.dead.progress}`, 0, () => get(path));
+  // Sending a group back uses the tenant's rate limits just before the groups are loaded again.
+  const load = () => (state === BY_REASON ? patiently(() => get(path)) : get(path));
+  const entry = use(`${path} ${view.dead.progress}`, 0, load);
   const browse = () => list(view, entry);
   return html`<h2>Messages${chosen ? ` of partition ${chosen.partition}` : ""}</h2>
     ${chosen ? html`<p><a href=${view.here}>Show all partitions</a></p>` : nothing}
@@ -85,6 +87,7 @@ function pageOf(view, { messages: rows, next }) {
   const table = isDeferred(state) ? ui.cards : tableFor(rows);
   return html`${table(shownColumns, rows, "There is no message here.")}
     <p class="buttons">
+      ${state === "schedules" ? html`<button @click=${() => reload(`${home}/${state}`)}>Refresh</button>` : nothing}
       ${download(address, rows)}
       ${after ? button(newest ? "From the newest" : "From the beginning", first) : nothing}
       ${next === null ? nothing : button("Next", { ...first, after: next })}

@@ -12,7 +12,7 @@ import { use } from "../store.js";
 const HISTORY_EVERY_MS = 30_000;
 const MOST_LIVE_POINTS = 300;
 const LONGEST_GAP_MS = 10_000;
-const CHART_PX = 130;
+const CHART_PX = 146;
 
 /** @type {Record<string, (point: Point) => number>[]} the lines of each chart */
 const CHARTS = [

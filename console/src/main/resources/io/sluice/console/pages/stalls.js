@@ -59,7 +59,7 @@ function list(heading, all, row, more) {
   };
   const hidden = all.named.length - SHOWN_AT_FIRST;
   return html`<section class="finding warning text stalls" aria-label=${heading}>
-    <h2>${heading}: ${count(all.count)}</h2>
+    <h2>${heading}: ${all.count > all.named.length ? "about " : ""}${count(all.count)}</h2>
     <ul class="plain">${shown.map((stall) => html`<li>${row(stall)}</li>`)}</ul>
     <div class="buttons">
       ${hidden > 0

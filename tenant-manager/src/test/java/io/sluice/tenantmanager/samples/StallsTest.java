@@ -45,7 +45,7 @@ class StallsTest {
         Stalls all = Stalls.merge(List.of(sent(many, 1_000), sent(List.of(queue("small", "g/q", 1)), 0)));
 
         assertThat(all.queues().named()).hasSize(Stalls.MAX_NAMED);
-        assertThat(all.finding().orElseThrow().title()).isEqualTo("1,201 queues are stuck");
+        assertThat(all.finding().orElseThrow().title()).isEqualTo("About 1,201 queues are stuck");
         assertThat(all.finding().orElseThrow().detail())
                 .contains("g/q199 of big, g/q of small, g/q198 of big and 1,198 more");
     }
