@@ -92,6 +92,7 @@ fill_libraries() {
   copy CHANGELOG.md LICENSE clients/*/examples "${PROJECTS[@]}"
   echo '{"private": true, "type": "module"}' >"$folder/clients/node/examples/package.json"
   add_repository maven
+  cp build/release/examples.xml "$folder/pom.xml"
   mv "$REPOSITORY" "$folder/maven"
   add_npm_package
   "$JAVA_HOME/bin/java" build/release/Wheel.java clients/python LICENSE "$folder/python"
