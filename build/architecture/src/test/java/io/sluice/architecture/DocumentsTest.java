@@ -17,6 +17,7 @@ final class DocumentsTest {
     /** Names of other products that look like classes, and that no source file uses. */
     private static final Set<String> FOREIGN = Set.of(
             "PulsarTopic",
+            "CorsHandler",
             "ConnectError",
             "ReqT",
             "SecurityToken",

@@ -31,6 +31,7 @@ export function deadLetters({ tenant, groups }, group, queue) {
     maySend,
     // Changes while messages go back, so that their list is loaded again.
     progress: redrive && `${redrive.moved} ${redrive.running}`,
+    isSending: Boolean(redrive?.running),
     sendBack: () => (maySend ? sendAllBack(path) : html`<p class="faint">
       To send them back, ask the operator, or sign in with an API key that has <code>manage:${group}/*</code>.</p>`),
     columns: (state) => [

@@ -142,6 +142,6 @@ export function failureGroups(place, all) {
       ${all.next === null ? nothing : html`<button ?disabled=${ui.busy(FORM)} @click=${more}>Examine more</button>`}
       <span class="faint">Examined ${all.next === null ? "all" : "the first"} ${several(all.examined, "message")}.
         ${all.ungrouped > 0 ? `${count(all.ungrouped)} of them have rarer reasons, which are not listed.` : nothing}
-        ${isOperator() ? nothing : "A # stands for a number, an id or a quoted value."}</span>
+        ${isOperator() ? nothing : "A # stands for a word with a digit or an @."}</span>
     </p>`;
 }

@@ -35,7 +35,8 @@ export function messages(data, group, queue, query, figures) {
   const path = pagePath(view);
   // Sending a group back uses the tenant's rate limits just before the groups are loaded again.
   const load = () => (state === BY_REASON ? patiently(() => get(path)) : get(path));
-  const entry = use(`${path} ${view.dead.progress}`, 0, load);
+  // A scan for the groups is too costly to repeat at each step of a redrive.
+  const entry = use(`${path} ${state === BY_REASON ? view.dead.isSending : view.dead.progress}`, 0, load);
   const browse = () => list(view, entry);
   return html`<h2>Messages${chosen ? ` of partition ${chosen.partition}` : ""}</h2>
     ${chosen ? html`<p><a href=${view.here}>Show all partitions</a></p>` : nothing}
