@@ -137,13 +137,13 @@ async def one_mistake_costs_one_call(client, is_blocking):
     assert received.text == "request"
     reply = {"request": ([None, *NO_TEXT], []), "body": BODY, "key": KEY, "headers": HEADERS}
     await refuses(client.reply, {"request": received, "body": "x"}, reply, works)
-    await refuses(received.nack, {}, {"delay_ms": WHOLE}, works)
+    await refuses(received.nack, {}, {"delay_ms": WHOLE, "reason": (NO_TEXT, [])}, works)
     await refuses(received.extend, {"lease_ms": 1}, {"lease_ms": COUNT}, works)
     assert await outcome(received.release)
     loop = await outcome(client.messages, queue="g/work")
     loop = iter(loop) if is_blocking else loop.__aiter__()
     delivered = next(loop) if is_blocking else await loop.__anext__()
-    await refuses(delivered.nack, {}, {"delay_ms": WHOLE}, works)
+    await refuses(delivered.nack, {}, {"delay_ms": WHOLE, "reason": (NO_TEXT, [])}, works)
     with raises(TypeError, "body"):
         await outcome(client.transaction, ack=[delivered], publish=[{"queue": "g/sink", "body": None}])
     await outcome(client.transaction, ack=[delivered], publish=[{"queue": "g/sink", "body": "good"}])
