@@ -329,7 +329,8 @@ public final class Consumer implements AutoCloseable {
         long generation = delivery.generation();
         open.settled(generation, delivery.tag(), delivery.tag());
         LongConsumer applied = withFollowers ? returned(List.of(delivery)) : frame -> {};
-        if (settlements.nackUndecided(generation, delivery.tag(), delivery.tag(), outcome, delayMs, reason, applied)) {
+        Settlements.NackTerms terms = new Settlements.NackTerms(outcome, delayMs, reason);
+        if (settlements.nackUndecided(generation, delivery.tag(), delivery.tag(), terms, applied)) {
             session.onLoop(channel::settle);
         }
     }
@@ -354,7 +355,7 @@ public final class Consumer implements AutoCloseable {
         long lastTag = run.lastTag();
         open.settled(run.generation(), run.firstTag(), lastTag);
         LongConsumer applied = returned(batch);
-        if (settlements.nackUndecided(run.generation(), run.firstTag(), lastTag, outcome, delayMs, "", applied)) {
+        if (settlements.nackUndecided(run.generation(), run.firstTag(), lastTag, outcome, delayMs, applied)) {
             session.onLoop(channel::settle);
         }
     }
@@ -417,7 +418,7 @@ public final class Consumer implements AutoCloseable {
             if (!dispatcher.hasBegun(generation, tag)) {
                 inbox.releaseBuffered();
             } else if (!channel.ordersByKey()) {
-                settlements.nackUndecided(generation, tag, tag, Outcome.REQUEUE, Nack.QUEUE_BACKOFF, "", frame -> {});
+                settlements.nackUndecided(generation, tag, tag, Outcome.REQUEUE, Nack.QUEUE_BACKOFF, frame -> {});
             } else {
                 Delivery late = open.takeOldest(generation, tag);
                 if (late != null) {

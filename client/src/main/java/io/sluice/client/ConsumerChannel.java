@@ -430,7 +430,7 @@ final class ConsumerChannel implements Channel {
 
     private void release(long firstTag) {
         if (firstTag <= lastTag) {
-            settlements.nackUndecided(generation, firstTag, lastTag, Outcome.RELEASE, 0, "", applied -> {});
+            settlements.nackUndecided(generation, firstTag, lastTag, Outcome.RELEASE, 0, applied -> {});
             settle();
         }
     }

@@ -42,6 +42,9 @@ final class Settlements {
 
     private volatile long generation;
 
+    /** What a nack says besides its tags. */
+    record NackTerms(Outcome outcome, long delayMs, String reason) {}
+
     /** Tags that are nacked with the same outcome, delay and reason. */
     private record NackGroup(Outcome outcome, long delayMs, String reason, TagRanges tags, List<LongConsumer> applied) {
         NackGroup(Outcome outcome, long delayMs, String reason) {
@@ -177,14 +180,13 @@ final class Settlements {
      * @param applied receives the number of the frame once the server has applied it, or 0 at once if no tag is left to
      *     nack
      */
+    boolean nackUndecided(
+            long ofGeneration, long firstTag, long lastTag, Outcome outcome, long delayMs, LongConsumer applied) {
+        return nackUndecided(ofGeneration, firstTag, lastTag, new NackTerms(outcome, delayMs, ""), applied);
+    }
+
     synchronized boolean nackUndecided(
-            long ofGeneration,
-            long firstTag,
-            long lastTag,
-            Outcome outcome,
-            long delayMs,
-            String reason,
-            LongConsumer applied) {
+            long ofGeneration, long firstTag, long lastTag, NackTerms terms, LongConsumer applied) {
         if (ofGeneration != generation) {
             return false;
         }
@@ -201,7 +203,7 @@ final class Settlements {
         for (int from = decided.nextClearBit(0); from < size; ) {
             int next = decided.nextSetBit(from);
             int to = next < 0 ? size : next;
-            nack(ofGeneration, firstTag + from, firstTag + to - 1, outcome, delayMs, reason);
+            nack(ofGeneration, firstTag + from, firstTag + to - 1, terms.outcome(), terms.delayMs(), terms.reason());
             from = decided.nextClearBit(to);
         }
         nacks.get(nacks.size() - 1).applied().add(applied);

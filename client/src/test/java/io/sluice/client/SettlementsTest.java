@@ -44,14 +44,14 @@ class SettlementsTest {
         settlements.ack(0, 3, 4);
         settlements.nack(0, 6, 6, Outcome.DISCARD, 0);
         settlements.ack(0, 9, 12);
-        assertThat(settlements.nackUndecided(0, 2, 10, Outcome.RELEASE, 0, "", frame -> {}))
+        assertThat(settlements.nackUndecided(0, 2, 10, Outcome.RELEASE, 0, frame -> {}))
                 .isFalse();
         assertThat(settlements.drain(1))
                 .containsExactlyInAnyOrder(
                         new Ack(1, Ranges.ofBounds(3, 4, 9, 12)),
                         new Nack(1, Outcome.DISCARD, 0, Ranges.of(6, 6)),
                         new Nack(1, Outcome.RELEASE, 0, Ranges.ofBounds(2, 2, 5, 5, 7, 8)));
-        assertThat(settlements.nackUndecided(0, 20, 21, Outcome.RELEASE, 0, "", frame -> {}))
+        assertThat(settlements.nackUndecided(0, 20, 21, Outcome.RELEASE, 0, frame -> {}))
                 .isTrue();
     }
 

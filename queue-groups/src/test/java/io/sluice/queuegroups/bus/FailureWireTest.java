@@ -1,21 +1,22 @@
 package io.sluice.queuegroups.bus;
 
-import java.nio.ByteBuffer;
-import java.util.Collections;
-import io.sluice.queuegroups.api.command.FailureReason;
-import io.sluice.queuegroups.api.command.FailureReasons;
-import java.util.Map;
-import io.sluice.queuegroups.api.command.Payload;
-import io.sluice.queuegroups.api.command.PayloadReader;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sluice.queuegroups.api.Peek;
-import io.sluice.queuegroups.api.command.SettleCommand;
-import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardQuestion;
-import org.junit.jupiter.api.Test;
+import io.sluice.queuegroups.api.command.FailureReason;
+import io.sluice.queuegroups.api.command.FailureReasons;
+import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.queuegroups.api.command.PayloadReader;
+import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import io.sluice.queuegroups.api.command.TimeoutState;
-import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 class FailureWireTest {
     private static final FailureReason REASON = new FailureReason("no stock", "worker");

@@ -125,7 +125,7 @@ class FailureReasonsIT {
                 .containsPattern(id + " +620 +work +failed .* order # is locked");
         assertThat(cli.call("queue redrive jobs/dead --count 1 --failure " + id).err())
                 .contains("only with --to");
-        assertThat(cli.call("queue redrive jobs/dead --failure " + id).out()).contains("sent back 620 of 620");
+        assertThat(cli.call("queue redrive jobs/dead --failure " + id).err()).contains("sent back 620 of 620");
         assertThat(cli.call("queue peek jobs/dead").out())
                 .contains("REASON", "no stock [2J")
                 .doesNotContain("\u001b", "locked");
@@ -163,8 +163,9 @@ class FailureReasonsIT {
         node.killAndRestart();
         Cli operator = new Cli(dir, node, team.name(), team.key());
         String file = " --file " + dir.resolve("team.sluice");
-        assertThat(operator.call("export " + team.name() + file).exitCode()).isZero();
-        assertThat(operator.call("import --as twin" + file).exitCode()).isZero();
+        assertThat(operator.call("tenant export " + team.name() + file).exitCode())
+                .isZero();
+        assertThat(operator.call("tenant import --as twin" + file).exitCode()).isZero();
 
         for (Team copy : List.of(team, new Team(team.cluster(), "twin", "").withKey("reader", "consume:*/*"))) {
             try (SluiceClient client = copy.connect();

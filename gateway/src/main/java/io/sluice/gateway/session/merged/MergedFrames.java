@@ -29,6 +29,13 @@ final class MergedFrames {
 
     private long count;
 
+    /** What a frame says besides its tags. */
+    record Terms(
+            Outcome outcome,
+            ReturnReason reason,
+            long delayMs,
+            @Nullable FailureReason failure) {}
+
     /** Continues the frames of a consumer from before the queue had partitions, and recalls its unsent deliveries. */
     void inherit(ConsumerPart part) {
         SettleBatcher settles = part.session.batcher();
@@ -65,24 +72,17 @@ final class MergedFrames {
      * @param followers later deliveries with the same message keys, which are released behind the named ones, without a
      *     failure
      */
-    void send(
-            long frame,
-            Outcome outcome,
-            ReturnReason reason,
-            long delayMs,
-            @Nullable FailureReason failure,
-            List<MergedTags.TagRange> named,
-            List<MergedTags.TagRange> followers) {
+    void send(long frame, Terms terms, List<MergedTags.TagRange> named, List<MergedTags.TagRange> followers) {
         Set<ConsumerPart> parts = new LinkedHashSet<>();
         for (MergedTags.TagRange each : named) {
             ConsumerPart part = each.part();
             parts.add(part);
-            if (outcome.requeues() && each.keyHash() != 0 && part.requeueFrame < frame) {
+            if (terms.outcome.requeues() && each.keyHash() != 0 && part.requeueFrame < frame) {
                 // Unsent messages may be followers too, and the client could not recognize them. So they are recalled.
                 part.requeueFrame = frame;
                 part.session.settlements().recall();
             }
-            add(each, outcome, reason, delayMs, failure);
+            add(each, terms.outcome, terms.reason, terms.delayMs, terms.failure);
         }
         followers.forEach(MergedFrames::addRelease);
         parts.forEach(part -> endShare(part, frame));

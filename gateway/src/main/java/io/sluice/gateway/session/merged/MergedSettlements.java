@@ -65,7 +65,8 @@ final class MergedSettlements {
                 scope.heap.unacked.add(waiting.getLast().heapBytes());
             }
         }
-        frames.send(frame, outcome, reason, delayMs, failure, named, takeFollowers(outcome, named));
+        var terms = new MergedFrames.Terms(outcome, reason, delayMs, failure);
+        frames.send(frame, terms, named, takeFollowers(outcome, named));
         return waiting.size() <= MAX_WAITING
                 ? null
                 : Refusal.of(
@@ -131,7 +132,8 @@ final class MergedSettlements {
             tags.take(late.firstTag(), late.lastTag(), named);
             if (!named.isEmpty()) {
                 List<MergedTags.TagRange> followers = takeFollowers(late.outcome(), named);
-                frames.send(each.frame, late.outcome(), late.reason(), late.delayMs(), each.failure, named, followers);
+                var terms = new MergedFrames.Terms(late.outcome(), late.reason(), late.delayMs(), each.failure);
+                frames.send(each.frame, terms, named, followers);
             }
         }
     }
