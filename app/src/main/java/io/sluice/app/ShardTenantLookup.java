@@ -234,7 +234,8 @@ final class ShardTenantLookup implements TenantLookup, UsageListener {
 
     @Override
     public long reserveOccurrence(long tenantId, long bytes) {
-        return directory.tenant(tenantId) != null && admission.gate(tenantId).reservePublish(1, bytes) instanceof Verdict.Paced paced
+        return directory.tenant(tenantId) != null
+                        && admission.gate(tenantId).reservePublish(1, bytes) instanceof Verdict.Paced paced
                 ? Math.ceilDiv(Math.max(1, paced.waitNs()), 1_000_000)
                 : 0;
     }

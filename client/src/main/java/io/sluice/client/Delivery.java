@@ -9,7 +9,6 @@ import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Nack.Outcome;
 import io.sluice.protocol.frame.SendReply;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -112,7 +112,8 @@ final class Outbox {
     /** Counts the messages without an outcome whose callback passes the test. A transaction counts once. */
     @SuppressWarnings("ReferenceEquality") // Compares identities.
     int countPending(Predicate<PublishCallback> ofCaller) {
-        Predicate<PublishCallback> test = each -> ofCaller.test(each instanceof Deferring.Callback it ? it.next() : each);
+        Predicate<PublishCallback> test =
+                each -> ofCaller.test(each instanceof Deferring.Callback it ? it.next() : each);
         int count = (int) retries.stream().map(Retry::callback).filter(test).count();
         for (long sequence = lowest; sequence < next; sequence++) {
             PublishCallback callback = ring[index(sequence)];
@@ -155,7 +156,8 @@ final class Outbox {
 
     private void addToBatch(String queue, ByteBuf message, PublishCallback callback) {
         // Only the server checks a cron expression, and it rejects the whole batch of a wrong one.
-        boolean alone = callback instanceof Deferring.Callback it && it.deferring().hasCron();
+        boolean alone =
+                callback instanceof Deferring.Callback it && it.deferring().hasCron();
         if (alone) {
             endBatch();
         }

@@ -91,7 +91,8 @@ final class PublishBuffer {
 
     /** Adds a message that is already encoded with these sections, and returns null or the rejection. */
     @Nullable
-    PublishRejectedException appendDeferred(String queue, ByteBuf message, Deferring sections, PublishCallback callback) {
+    PublishRejectedException appendDeferred(
+            String queue, ByteBuf message, Deferring sections, PublishCallback callback) {
         return append(
                 1,
                 message.readableBytes(),

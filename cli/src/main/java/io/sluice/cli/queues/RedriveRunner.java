@@ -84,7 +84,13 @@ final class RedriveRunner {
         if (after > 0) {
             admin.say("more messages have arrived meanwhile, so some were not examined: list the groups again");
         }
-        admin.done(AdminApi.JSON.createObjectNode().put("moved", moved).put("left", matched - moved).put("examinedAll", after == 0), text);
+        admin.done(
+                AdminApi.JSON
+                        .createObjectNode()
+                        .put("moved", moved)
+                        .put("left", matched - moved)
+                        .put("examinedAll", after == 0),
+                text);
     }
 
     /** For example {@code sent back 1200 of 5000 messages, 100 a second: 38 s left}. */

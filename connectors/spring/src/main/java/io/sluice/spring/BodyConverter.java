@@ -1,8 +1,8 @@
 package io.sluice.spring;
 
-import io.sluice.protocol.LastFailure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Message;
 import java.lang.reflect.Type;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.sluice.spring;
 
-import io.sluice.protocol.LastFailure;
 import io.sluice.client.Delivery;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Message;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -71,8 +71,9 @@ final class ListenerArgument {
         } else if (raw == Delivery.class) {
             return delivery -> delivery;
         } else if (raw == Message.class) {
-            return delivery ->
-                    Message.of(delivery.body()).withKey(delivery.key()).withHeaders(LastFailure.removeFrom(delivery.headers()));
+            return delivery -> Message.of(delivery.body())
+                    .withKey(delivery.key())
+                    .withHeaders(LastFailure.removeFrom(delivery.headers()));
         } else if (raw == org.springframework.messaging.Message.class) {
             Part body = body(type.getGeneric(0), true);
             return delivery ->

@@ -1,6 +1,5 @@
 package io.sluice.gateway.buffered;
 
-import io.sluice.protocol.MessageFormat;
 import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.gateway.spi.BufferedPublish;
@@ -11,6 +10,7 @@ import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.PublishRules;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
@@ -376,7 +376,8 @@ final class BufferedPublisher implements ClientProducer.Listener {
                 && publish.receipts().isEmpty()
                 && publish.sequence() == 0
                 && !publish.reject()
-                && (MessageFormat.flags(publish.message(), publish.message().position()) & MessageFormat.HAS_SCHEDULE) == 0
+                && (MessageFormat.flags(publish.message(), publish.message().position()) & MessageFormat.HAS_SCHEDULE)
+                        == 0
                 && publish.bytes() <= maxBytes;
     }
 

@@ -1,9 +1,8 @@
 package io.sluice.gateway.json;
 
-import java.util.Set;
-import io.sluice.metrics.IgnoredSettings;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.metrics.IgnoredSettings;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.MessageValidator;
@@ -12,12 +11,12 @@ import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Repetition;
 import io.sluice.protocol.ScheduleSection;
 import io.sluice.queuegroups.api.DeferredPage;
-import io.sluice.queuegroups.api.Recurrence;
 import io.sluice.queuegroups.api.SchedulePage;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +78,8 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
         // With a misspelt zone or start, a schedule would run at the wrong times for good.
         List<String> unknown = op.equals("repeat") ? fields.skipped() : List.of();
         if (!unknown.isEmpty()) {
-            fields.fail("there is no field " + IgnoredSettings.printable(unknown.getFirst()) + ". The fields of repeat are "
-                    + String.join(", ", operation.fields()));
+            fields.fail("there is no field " + IgnoredSettings.printable(unknown.getFirst())
+                    + ". The fields of repeat are " + String.join(", ", operation.fields()));
         }
         for (String field : fields.names()) {
             if (!operation.reads(field) && (op.equals("replace") || !OF_REPEAT.contains(field))) {

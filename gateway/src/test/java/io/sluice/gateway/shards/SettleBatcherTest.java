@@ -1,10 +1,10 @@
 package io.sluice.gateway.shards;
 
-import io.sluice.queuegroups.api.command.FailureReason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.FailureReason;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
@@ -196,6 +196,7 @@ final class SettleBatcherTest {
             }
         }
         batcher.flushAll();
-        assertThat(made.stream().flatMap(each -> each.reasons().numbers().stream())).containsExactly(1, 1, 0, 1);
+        assertThat(made.stream().flatMap(each -> each.reasons().numbers().stream()))
+                .containsExactly(1, 1, 0, 1);
     }
 }

@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.shard;
 
-import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.config.LogSettings;
 import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
@@ -13,6 +12,7 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.FailureReasons;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.bus.BusCodecs;
@@ -243,7 +243,8 @@ final class ShardParts {
     }
 
     private ScheduleAdvancer newAdvancer() {
-        return new ScheduleAdvancer(context, leader, env.tenants(), node.threads().bodies(), shardStats);
+        return new ScheduleAdvancer(
+                context, leader, env.tenants(), node.threads().bodies(), shardStats);
     }
 
     private void propose(ShardCommand command) {

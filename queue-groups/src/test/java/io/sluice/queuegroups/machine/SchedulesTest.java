@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine;
 
-import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import static io.sluice.protocol.Decision.CANCEL;
 import static io.sluice.protocol.Decision.MAKE_DUE;
 import static io.sluice.protocol.Decision.PAUSE;
@@ -22,6 +21,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.queuegroups.api.command.DecideCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;

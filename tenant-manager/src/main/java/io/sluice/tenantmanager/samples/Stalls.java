@@ -88,7 +88,8 @@ public record Stalls(Listing queues, Listing links) {
         private String counted(String noun, String state) {
             // A queue with partitions may count more than once if it is not named.
             String about = count > named.size() ? "about " : "";
-            return about + String.format(Locale.ROOT, count == 1 ? "%,d %s is %s" : "%,d %ss are %s", count, noun, state);
+            return about
+                    + String.format(Locale.ROOT, count == 1 ? "%,d %s is %s" : "%,d %ss are %s", count, noun, state);
         }
     }
 
@@ -145,6 +146,9 @@ public record Stalls(Listing queues, Listing links) {
         Finding.Kind kind = queues.count > 0 ? Finding.Kind.QUEUE_STUCK : Finding.Kind.LINK_STALLED;
         return titles.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Finding.of(kind, String.join(", and ", titles).replaceFirst("^about", "About"), String.join(" ", details)));
+                : Optional.of(Finding.of(
+                        kind,
+                        String.join(", and ", titles).replaceFirst("^about", "About"),
+                        String.join(" ", details)));
     }
 }

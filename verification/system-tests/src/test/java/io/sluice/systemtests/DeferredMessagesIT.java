@@ -332,7 +332,8 @@ class DeferredMessagesIT {
         String yearly = "{'queue':'g/q','messageId':'r','body':'','cron':'@yearly'";
         assertThat(post(tenant, "repeat", yearly + ",'timezone':'Asia/Tokyo'}").getString("detail"))
                 .contains("no field timezone");
-        assertThat(post(tenant, "schedule", yearly.replace("'r'", "'once'") + ",'afterMs':0}").encode())
+        assertThat(post(tenant, "schedule", yearly.replace("'r'", "'once'") + ",'afterMs':0}")
+                        .encode())
                 .contains("Use the operation repeat");
         post(tenant, "repeat", yearly + "}");
         assertThat(post(tenant, "listSchedules", "{'queue':'g/q'}").encode()).contains("\"zone\":\"UTC\"");

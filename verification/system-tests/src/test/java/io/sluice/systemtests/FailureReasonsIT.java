@@ -1,13 +1,12 @@
 package io.sluice.systemtests;
 
-import io.sluice.testsupport.Eventually;
-import io.sluice.client.Publisher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
+import io.sluice.client.Publisher;
 import io.sluice.client.ReceivedMessage;
 import io.sluice.client.Receiver;
 import io.sluice.client.SluiceClient;
@@ -16,6 +15,7 @@ import io.sluice.client.VertxSluice;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -233,10 +233,14 @@ class FailureReasonsIT {
         Team team = team(1, "'maxDeliveries':1");
         team.publish(WORK, List.of(Message.of("x".repeat(5_000)), Message.of("pushed")));
         team.asOperator("PATCH", "", "{'limits':{'storageBytes':1000}}");
-        try (SluiceClient client = SluiceClient.connect(options(team).listener(ClientListener.NONE).build())) {
+        try (SluiceClient client =
+                SluiceClient.connect(options(team).listener(ClientListener.NONE).build())) {
             team.define("jobs/probe", "'maxDeliveries':1");
             Publisher publisher = client.publisher("jobs");
-            Eventually.gets(() -> publisher.publish("probe", Message.of("")).handle((stored, refused) -> refused != null).join());
+            Eventually.gets(() -> publisher
+                    .publish("probe", Message.of(""))
+                    .handle((stored, refused) -> refused != null)
+                    .join());
             next(client.receiver(WORK)).receipt().discard("too late").get();
             client.consumer(WORK, ConsumerOptions.DEFAULT, delivery -> delivery.discard("too late"));
             assertThat(deadReasons(team, 2)).containsExactly("", "");

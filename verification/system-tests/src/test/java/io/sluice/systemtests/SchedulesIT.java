@@ -139,7 +139,9 @@ class SchedulesIT {
         run(0, "queue put merging g/q");
         run(0, put + "both");
         run(0, "queue undelete merging g/q --merge");
-        assertThat(run(0, "schedules list merging g/q")).containsOnlyOnce("both").contains("old");
+        assertThat(run(0, "schedules list merging g/q"))
+                .containsOnlyOnce("both")
+                .contains("old");
         assertThat(run(0, "queue list merging")).doesNotContain("amq.merging");
     }
 
@@ -151,9 +153,11 @@ class SchedulesIT {
             publisher.publish("q", Message.of("").withKey(key)).get();
         }
         List<CompletableFuture<ScheduleOutcome>> outcomes = IntStream.range(0, 70)
-                .mapToObj(i -> publisher.repeat("q", Message.of(""), "a" + i, Repetition.cron(i + " 0 1 1 *", ZoneOffset.UTC)))
+                .mapToObj(i ->
+                        publisher.repeat("q", Message.of(""), "a" + i, Repetition.cron(i + " 0 1 1 *", ZoneOffset.UTC)))
                 .toList();
-        assertThat(outcomes.subList(0, 60).stream().map(CompletableFuture::join)).containsOnly(ScheduleOutcome.SCHEDULED);
+        assertThat(outcomes.subList(0, 60).stream().map(CompletableFuture::join))
+                .containsOnly(ScheduleOutcome.SCHEDULED);
         assertThatThrownBy(outcomes.get(60)::get).hasMessageContaining("'60 0 1 1 *' is not valid");
     }
 

@@ -1,6 +1,5 @@
 package io.sluice.connect.sink;
 
-import io.sluice.protocol.LastFailure;
 import io.sluice.client.DamagedBodyException;
 import io.sluice.client.Delivery;
 import io.sluice.connect.jdbc.ForeignKey;
@@ -12,6 +11,7 @@ import io.sluice.connect.sink.RowChange.Effect;
 import io.sluice.connect.sink.SinkSettings.Mode;
 import io.sluice.connect.sink.SinkSettings.Truncation;
 import io.sluice.connect.sink.SinkTable.MappedRow;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import java.nio.charset.StandardCharsets;

@@ -62,7 +62,8 @@ public record FailureReasons(List<Integer> numbers, int count, ByteBuffer messag
         Payload plain;
         if (command.type() == CommandType.SETTLE) {
             SettleCommand old = SettleCommand.read(in);
-            plain = new SettleCommand(old.epoch(), old.lastFrame(), old.frames(), old.settlements(), old.sent(), old.timeoutState());
+            plain = new SettleCommand(
+                    old.epoch(), old.lastFrame(), old.frames(), old.settlements(), old.sent(), old.timeoutState());
         } else {
             plain = new SettleReceiptsCommand(SettleReceiptsCommand.read(in).settlements());
         }

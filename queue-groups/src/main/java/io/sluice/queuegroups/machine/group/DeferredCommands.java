@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.Repetition;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
@@ -10,6 +9,7 @@ import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Partitioner;
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.Repetition;
 import io.sluice.protocol.ScheduleSection;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -151,9 +151,11 @@ record DeferredCommands(GroupContext context, Queues queues) {
             return new Rejection(ErrorCode.FORBIDDEN, dropped + "give it another dedupeHeader");
         } else if (MessageFormat.headerPosition(entry, single.offset(), header.getBytes(StandardCharsets.UTF_8)) >= 0) {
             return new Rejection(ErrorCode.FORBIDDEN, dropped + "remove the header " + header);
-        } else if (queue.maxBytes() > 0 && single.countedBytes() + ScheduleSection.OCCURRENCE_BYTES > queue.maxBytes()) {
+        } else if (queue.maxBytes() > 0
+                && single.countedBytes() + ScheduleSection.OCCURRENCE_BYTES > queue.maxBytes()) {
             return new Rejection(
-                    ErrorCode.TOO_LARGE, "an occurrence would exceed the maxBytes of queue " + queue.name() + ": raise that limit");
+                    ErrorCode.TOO_LARGE,
+                    "an occurrence would exceed the maxBytes of queue " + queue.name() + ": raise that limit");
         }
         return null;
     }

@@ -1,6 +1,5 @@
 package io.sluice.queuegroups.shard.leader;
 
-import org.jspecify.annotations.Nullable;
 import io.sluice.config.HeapUse;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.CommandType;
@@ -12,6 +11,7 @@ import io.sluice.queuegroups.shard.memory.MemoryRoom;
 import io.sluice.queuegroups.shard.stats.NodeStats;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits or refuses each command that arrives at a shard's leader. The command is queued for the log, or is replaced by
@@ -102,7 +102,9 @@ public final class Intake {
         if (!diskShort.isEmpty()) {
             return diskShort;
         }
-        return room.admits(tenantId, queue.pendingBytes(tenantId) + bytes) ? heap.refusal(tenantId, bytes) : MemoryRoom.FULL;
+        return room.admits(tenantId, queue.pendingBytes(tenantId) + bytes)
+                ? heap.refusal(tenantId, bytes)
+                : MemoryRoom.FULL;
     }
 
     /** @param version format version in force in the shard */

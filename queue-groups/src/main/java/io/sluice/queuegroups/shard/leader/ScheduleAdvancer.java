@@ -1,27 +1,27 @@
 package io.sluice.queuegroups.shard.leader;
 
-import java.util.HashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.sluice.queuegroups.api.Effect.SchedulesDue;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.Recurrence;
 import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.TenantWorkers;
-import io.sluice.queuegroups.api.Recurrence;
 import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
-import java.util.Map;
-import java.util.List;
+import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand.Advance;
+import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.stats.ShardStats;
+import io.vertx.core.Context;
 import java.util.ArrayList;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
-import io.sluice.queuegroups.api.QueueId;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import io.vertx.core.Context;
-import io.sluice.queuegroups.shard.append.Pending;
+import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
-import io.sluice.queuegroups.shard.stats.ShardStats;
 import java.util.Set;
-import io.sluice.queuegroups.api.Effect.SchedulesDue;
-import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand.Advance;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Responds to {@link SchedulesDue} on the leader. It admits each occurrence like a publish of its tenant, and has a
@@ -57,7 +57,8 @@ public final class ScheduleAdvancer {
 
     private record Request(QueueId queue, SchedulesDue.Due due, long nowMs) {}
 
-    public ScheduleAdvancer(Context context, ShardLeader leader, TenantLookup tenants, TenantWorkers workers, ShardStats stats) {
+    public ScheduleAdvancer(
+            Context context, ShardLeader leader, TenantLookup tenants, TenantWorkers workers, ShardStats stats) {
         this.context = context;
         this.leader = leader;
         this.tenants = tenants;
@@ -69,7 +70,8 @@ public final class ScheduleAdvancer {
     public void ask(long groupId, SchedulesDue asked) {
         context.runOnContext(now -> {
             boolean idle = !waiting.containsKey(asked.tenantId());
-            SequencedMap<Key, Request> requests = waiting.computeIfAbsent(asked.tenantId(), id -> new LinkedHashMap<>());
+            SequencedMap<Key, Request> requests =
+                    waiting.computeIfAbsent(asked.tenantId(), id -> new LinkedHashMap<>());
             QueueId queue = new QueueId(groupId, asked.queueId());
             for (SchedulesDue.Due due : asked.schedules()) {
                 if (requests.size() < MAX_WAITING) {
@@ -115,7 +117,9 @@ public final class ScheduleAdvancer {
     }
 
     private boolean isRefused(long tenantId) {
-        return tenants.isSuspended(tenantId) || tenants.isOverStorage(tenantId) || leader.lackOfRoom(tenantId, 0) != null;
+        return tenants.isSuspended(tenantId)
+                || tenants.isOverStorage(tenantId)
+                || leader.lackOfRoom(tenantId, 0) != null;
     }
 
     /** Each schedule is a step of its own, since counting its skipped due times can take milliseconds. */

@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.rest.queues;
 
-import java.util.Objects;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Message;
@@ -31,6 +30,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
