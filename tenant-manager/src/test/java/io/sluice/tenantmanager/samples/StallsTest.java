@@ -30,11 +30,11 @@ class StallsTest {
                 Stalls.read(new JsonObject())));
 
         assertThat(all.finding())
-                .contains(
-                        Finding.of(
-                                Finding.Kind.QUEUE_STUCK,
-                                "2 queues are stuck, and 1 link is stalled",
-                                "Check the consumers of g/parted of shop, g/own of shop. Check the link shop:g/events of billing."));
+                .contains(Finding.of(
+                        Finding.Kind.QUEUE_STUCK,
+                        "2 queues are stuck, and 1 link is stalled",
+                        "Check the consumers of g/parted of shop, g/own of shop."
+                                + " Check the link shop:g/events of billing."));
     }
 
     @Test

@@ -214,7 +214,7 @@ class MessagesPageIT {
 
         browser.click("By reason");
         browser.sees("Examined all 4 messages");
-        assertThat(browser.texts("td.number")).containsExactly("3", "1");
+        assertThat(browser.texts(".cards td.number")).containsExactly("3", "1");
         assertThat(browser.text()).contains("IOException: order # is locked", "jobs: discarded by a consumer");
         browser.first("td summary").click();
         browser.fitsAPhone("dead-letters-by-reason");
