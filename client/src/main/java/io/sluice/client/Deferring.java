@@ -28,6 +28,14 @@ final class Deferring {
         return new Deferring(Deferral.afterDelay(id, 0), new ScheduleSection(repetition));
     }
 
+    boolean isPrepared() {
+        return deferral.isPrepared();
+    }
+
+    boolean repeats() {
+        return section != null && section.repetition() != null;
+    }
+
     /** The callback of such a message while it awaits its outcome. */
     record Callback(Deferring deferring, PublishCallback next) implements PublishCallback {
         void scheduled(boolean replaced) {

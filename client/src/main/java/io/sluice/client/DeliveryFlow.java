@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.frame.Nack.Outcome;
 import io.vertx.core.Handler;
+import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ final class DeliveryFlow implements Inbox {
     /** The handler of the message that is being dispatched, because the application may remove it meanwhile. */
     private Handler<VertxDelivery> dispatchHandler = delivery -> {};
 
+    private volatile TracingPolicy tracingPolicy = TracingPolicy.PROPAGATE;
     private long demand = Long.MAX_VALUE;
     private int busyCount;
     private int maxBusyCount = Integer.MAX_VALUE;
@@ -79,6 +81,10 @@ final class DeliveryFlow implements Inbox {
 
     Consumer consumer() {
         return consumer;
+    }
+
+    void tracingPolicy(TracingPolicy policy) {
+        tracingPolicy = policy;
     }
 
     @Override
@@ -285,7 +291,9 @@ final class DeliveryFlow implements Inbox {
             generation = delivery.generation();
             target = dispatchHandler;
         }
-        VertxDelivery message = new VertxDelivery(owner.duplicate(), delivery, this);
+        VertxSpan span = beginSpan(delivery);
+        VertxDelivery message =
+                new VertxDelivery(span == null ? owner.duplicate() : span.handlerContext(), delivery, this, span);
         message.context().dispatch(() -> {
             try {
                 target.handle(message);
@@ -294,6 +302,16 @@ final class DeliveryFlow implements Inbox {
                 message.context().report(thrown);
             }
         });
+    }
+
+    /** Any publisher chooses the headers, so a tracer that fails on them must not keep a message from its handler. */
+    private @Nullable VertxSpan beginSpan(Delivery delivery) {
+        try {
+            return VertxSpan.receive(owner, tracingPolicy, consumer.queue(), delivery);
+        } catch (RuntimeException e) {
+            owner.report(e);
+            return null;
+        }
     }
 
     /** As {@link Consumer#releaseTogether}, for messages that reached the handler, but not the application's code. */

@@ -85,7 +85,7 @@ public final class VertxClient {
     private <T> CompletableFuture<VertxPublisher<T>> openPublisher(String queue, PublisherOptions options) {
         QueueAddress address = QueueAddress.of(queue);
         return client.opening(address.group(), options.withBlockWhenFull(false).withCallbacksOnEventLoop(true), "auto-")
-                .thenApply(opened -> new VertxPublisher<>(client.session().loop(), opened, address.queue(), options));
+                .thenApply(opened -> new VertxPublisher<>(client.session().loop(), opened, address, options));
     }
 
     /** As {@link #consumer(String, ConsumerOptions)}, with default options. */

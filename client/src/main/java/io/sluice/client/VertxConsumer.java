@@ -5,6 +5,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.streams.Pipe;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
+import io.vertx.core.tracing.TracingPolicy;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -178,6 +179,15 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
             throw new IllegalArgumentException("waitMs: must not be negative, is " + waitMs);
         }
         closeWaitMs = waitMs;
+        return this;
+    }
+
+    /**
+     * Sets when the tracer of Vert.x gets a span for a message. The default, {@code PROPAGATE}, needs a trace in the
+     * message's headers. Call it before you set the handler.
+     */
+    public VertxConsumer setTracingPolicy(TracingPolicy policy) {
+        flow.tracingPolicy(Objects.requireNonNull(policy, "policy"));
         return this;
     }
 

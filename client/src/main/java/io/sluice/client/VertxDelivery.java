@@ -24,10 +24,12 @@ public final class VertxDelivery implements VertxMessage {
     private final Vertx vertx;
     private final Delivery delivery;
     private final DeliveryFlow flow;
+    private final @Nullable VertxSpan span;
     private @Nullable String decision;
     private java.util.function.Consumer<Runnable> onReturn = Runnable::run;
 
-    VertxDelivery(CallerContext context, Delivery delivery, DeliveryFlow flow) {
+    VertxDelivery(CallerContext context, Delivery delivery, DeliveryFlow flow, @Nullable VertxSpan span) {
+        this.span = span;
         this.context = context;
         this.vertx = context.context().owner();
         this.delivery = delivery;
@@ -106,7 +108,7 @@ public final class VertxDelivery implements VertxMessage {
 
     /** As {@link Delivery#nack(Throwable)}. */
     public Future<Void> nack(Throwable cause) {
-        return settle("nacked", each -> each.nack(cause));
+        return settle("nacked", cause, each -> each.nack(cause));
     }
 
     /** As {@link Delivery#nack(boolean, long, String)}. */
@@ -144,13 +146,18 @@ public final class VertxDelivery implements VertxMessage {
     }
 
     private Future<Void> settle(String wanted, java.util.function.Consumer<Delivery> action) {
+        return settle(wanted, null, action);
+    }
+
+    private Future<Void> settle(
+            String wanted, @Nullable Throwable cause, java.util.function.Consumer<Delivery> action) {
         return CallerContext.of(vertx).call(() -> {
             CompletableFuture<Void> applied;
             synchronized (this) {
                 if (decision != null && !decision.equals(wanted)) {
                     throw new IllegalStateException("the message was " + decision + " already");
                 }
-                decide(wanted, action);
+                decide(wanted, cause, action);
                 applied = delivery.applied();
             }
             return applied;
@@ -160,16 +167,18 @@ public final class VertxDelivery implements VertxMessage {
     /** Settles the message by the outcome of its work, unless the application has settled it. Null means success. */
     void finish(@Nullable Throwable failure) {
         if (failure == null) {
-            decide("acked", Delivery::ack);
+            decide("acked", null, Delivery::ack);
         } else if (flow.isStopped()) {
             // Undeploying also closes the timers and clients that the work needs, which is not the message's fault.
-            decide("released", Delivery::release);
+            decide("released", failure, Delivery::release);
         } else {
-            decide("nacked", each -> each.nack(failure));
+            decide("nacked", failure, each -> each.nack(failure));
         }
     }
 
-    private synchronized void decide(String wanted, java.util.function.Consumer<Delivery> action) {
+    /** @param cause the exception that the span of the message records */
+    private synchronized void decide(
+            String wanted, @Nullable Throwable cause, java.util.function.Consumer<Delivery> action) {
         if (decision == null) {
             decision = wanted;
             if (wanted.equals("acked")) {
@@ -178,6 +187,9 @@ public final class VertxDelivery implements VertxMessage {
                 onReturn.accept(() -> action.accept(delivery));
             }
             flow.settled(delivery);
+            if (span != null) {
+                span.end(cause);
+            }
         }
     }
 

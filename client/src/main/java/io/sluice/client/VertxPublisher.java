@@ -3,6 +3,7 @@ package io.sluice.client;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Repetition;
 import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.protocol.ScheduleSection;
@@ -10,7 +11,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.spi.tracing.SpanKind;
 import io.vertx.core.streams.WriteStream;
+import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.IdentityHashMap;
@@ -37,6 +40,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     private final Vertx vertx;
     private final Publisher publisher;
     private final String queue;
+    private final String address;
     private final WriteQueue writes;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     /** The failed writes whose futures have not yet reported the failure on the writer's context. Guarded by itself. */
@@ -44,6 +48,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
             new IdentityHashMap<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile TracingPolicy tracingPolicy = TracingPolicy.PROPAGATE;
     private volatile @Nullable Bound<Throwable> exceptionHandler;
     private volatile @Nullable Bound<Void> drainHandler;
     /** Whether the application saw a full queue. It may have drained before the application sets its handler. */
@@ -51,11 +56,12 @@ public final class VertxPublisher<T> implements WriteStream<T> {
 
     private record Bound<E>(CallerContext context, Handler<E> handler) {}
 
-    VertxPublisher(Context loop, Publisher publisher, String queue, PublisherOptions options) {
+    VertxPublisher(Context loop, Publisher publisher, QueueAddress address, PublisherOptions options) {
         this.loop = new CallerContext(loop);
         this.vertx = loop.owner();
         this.publisher = publisher;
-        this.queue = queue;
+        this.queue = address.queue();
+        this.address = address.toString();
         this.writes = new WriteQueue(publisher, queue, options, this::drained);
     }
 
@@ -125,7 +131,11 @@ public final class VertxPublisher<T> implements WriteStream<T> {
             }
         });
         try {
-            writes.add(message.get(), deferral, (sequence, rejection) -> {
+            // The occurrences of a repeating schedule would all join one trace, which never ends.
+            Message ready = deferral != null && deferral.repeats()
+                    ? message.get()
+                    : traced(operation(deferral), SpanKind.MESSAGING, message.get(), outcome);
+            writes.add(ready, deferral, (sequence, rejection) -> {
                 if (rejection == null) {
                     outcome.complete(new Confirmation(sequence));
                 } else {
@@ -136,6 +146,14 @@ public final class VertxPublisher<T> implements WriteStream<T> {
             fail(outcome, wrongBody);
         }
         return future;
+    }
+
+    private static String operation(@Nullable Deferring deferring) {
+        return deferring == null ? "send" : deferring.isPrepared() ? "prepare" : "schedule";
+    }
+
+    private Message traced(String name, SpanKind kind, Message message, CompletableFuture<?> outcome) {
+        return VertxSpan.send(vertx, tracingPolicy, new VertxSpan.Operation(name, address, kind), message, outcome);
     }
 
     private void fail(CompletableFuture<Confirmation> outcome, Throwable failure) {
@@ -159,11 +177,23 @@ public final class VertxPublisher<T> implements WriteStream<T> {
             Message message =
                     VertxBodies.encode(Objects.requireNonNull(body, "body")).withHeader(Interchange.OUTCOME_TO, "true");
             WriteQueue.Announced write = writes.announce();
-            return CompletableFuture.completedFuture(message)
-                    .thenCompose(ready -> publisher.request(queue, ready, timeoutMs, write::add))
+            CompletableFuture<Message> begun = new CompletableFuture<>();
+            CompletableFuture<VertxMessage> outcome = begun.thenCompose(
+                            ready -> publisher.request(queue, ready, timeoutMs, write::add))
                     .whenComplete((reply, failure) -> write.end(failure == null ? null : CallerContext.cause(failure)))
                     .thenApply(VertxBodies::of);
+            // This runs at once. If the tracer throws, the outcome fails and the announced write ends.
+            var unused = begun.completeAsync(() -> traced("request", SpanKind.RPC, message, outcome), Runnable::run);
+            return outcome;
         });
+    }
+
+    /**
+     * Sets when the tracer of Vert.x gets a span for a message. The default, {@code PROPAGATE}, needs an active trace.
+     */
+    public VertxPublisher<T> setTracingPolicy(TracingPolicy policy) {
+        tracingPolicy = Objects.requireNonNull(policy, "policy");
+        return this;
     }
 
     /** Sets how many messages without an outcome make the write queue full. The default is the publisher's window. */

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.QueueAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -164,7 +165,7 @@ class HeldIT {
     void aStreamWaitsAtItsEndWhileItIsHeldAndGivesUpWhenThatIsOver() {
         PublisherOptions options = PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true);
         var stream = new VertxPublisher<String>(
-                client.session().loop(), client.publisher("orders", options), "created", options);
+                client.session().loop(), client.publisher("orders", options), QueueAddress.of("g/created"), options);
         var unused = stream.write("tail");
         CompletableFuture<Void> ended = stream.closing();
 

@@ -9,7 +9,9 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.tracing.VertxTracer;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Reaches the contexts, event loops and cluster manager of a Vert.x instance. Safe for any thread. */
 public final class VertxRuntime {
@@ -36,6 +38,17 @@ public final class VertxRuntime {
     /** A context for a single message: it has the threads and the life of the given one, but locals of its own. */
     public static Context duplicate(Context context) {
         return ((ContextInternal) context).duplicate();
+    }
+
+    /** As {@link #duplicate}, but the new context starts with a copy of the locals of the given duplicate. */
+    public static Context duplicateWithLocals(Context duplicate) {
+        return ((ContextInternal) duplicate).duplicate(true);
+    }
+
+    /** Returns the tracer of the context's Vert.x, or null if it has none. */
+    @SuppressWarnings("unchecked") // A tracer only gets back the objects that it has returned.
+    public static @Nullable VertxTracer<Object, Object> tracer(Context context) {
+        return ((ContextInternal) context).tracer();
     }
 
     /** Runs the task at once, with that context as the current one. The caller must be on the context's thread. */

@@ -8,6 +8,7 @@ import io.sluice.client.VertxPublisher;
 import io.sluice.client.VertxSluice;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +21,18 @@ import java.util.stream.IntStream;
 
 /** A Vert.x, a tenant with the queues {@code g/in} and {@code g/out}, and a client outside any verticle. */
 final class VertxRig implements AutoCloseable {
-    final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+    final Vertx vertx;
     final BlockingQueue<Throwable> reported = new LinkedBlockingQueue<>();
     final Tenant tenant;
     final VertxClient client;
 
     /** A single failure makes a message of {@code g/in} a dead letter in {@code g/out}. */
     VertxRig(Tenant tenant) throws Exception {
+        this(tenant, Vertx.builder());
+    }
+
+    VertxRig(Tenant tenant, VertxBuilder builder) throws Exception {
+        vertx = builder.with(new VertxOptions().setEventLoopPoolSize(1)).build();
         this.tenant = tenant;
         vertx.exceptionHandler(reported::add);
         tenant.createQueue("g/out");
