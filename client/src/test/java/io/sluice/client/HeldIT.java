@@ -1,11 +1,11 @@
 package io.sluice.client;
 
-import io.sluice.protocol.QueueAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
@@ -165,7 +165,10 @@ class HeldIT {
     void aStreamWaitsAtItsEndWhileItIsHeldAndGivesUpWhenThatIsOver() {
         PublisherOptions options = PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true);
         var stream = new VertxPublisher<String>(
-                client.session().loop(), client.publisher("orders", options), QueueAddress.of("g/created"), options);
+                client.session().loop(),
+                client.publisher("orders", options),
+                QueueAddress.of("orders/created"),
+                options);
         var unused = stream.write("tail");
         CompletableFuture<Void> ended = stream.closing();
 

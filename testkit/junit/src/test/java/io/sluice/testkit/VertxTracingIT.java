@@ -89,6 +89,7 @@ final class VertxTracingIT {
     }
 
     /** Runs the action as the handler of a traced HTTP request would. */
+    @SuppressWarnings("MustBeClosedChecker") // The scope lasts until the future completes.
     private <T> Future<T> inTrace(Supplier<Future<T>> action) {
         Promise<T> outcome = Promise.promise();
         VertxRuntime.duplicate(rig.vertx.getOrCreateContext()).runOnContext(now -> {
