@@ -75,7 +75,7 @@ class CrossOriginIT {
                 const [url, Authorization, body] = arguments;
                 const headers = {Authorization, "Content-Type": "application/json", baggage: "a=b"};
                 return fetch(url, {method: "POST", headers, body}).then(
-                    async (response) => `${response.status} ${response.headers.get("Retry-After")} ${await response.text()}`,
+                    async (got) => `${got.status} ${got.headers.get("Retry-After")} ${await got.text()}`,
                     (error) => error.name);
                 """, node.http() + path, authorization, body);
     }
