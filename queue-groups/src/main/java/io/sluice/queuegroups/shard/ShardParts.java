@@ -137,8 +137,8 @@ final class ShardParts {
         this.lockouts = new Lockouts(leader, machine, env.tenants(), clock);
         HeaderReader headers = new HeaderReader(messages, this::propose);
         DepartureReader departures = new DepartureReader(messages, env.tenants());
-        this.dispatch = new GroupDispatch(
-                verticles, internalResponses, dropped, departures, forwarder::opened, headers::ask, newAdvancer()::ask);
+        var work = new GroupDispatch.LeaderWork(forwarder::opened, headers::ask, newAdvancer()::ask);
+        this.dispatch = new GroupDispatch(verticles, internalResponses, dropped, departures, work);
         Relocator.Reads copyReads = new Relocator.Reads(messages, env.fatal());
         this.relocator = newRelocator(copyReads);
         this.consolidator = ShardNumbers.isMemoryShard(shard) ? null : newConsolidator(copyReads);

@@ -19,26 +19,26 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
     private final InternalResponses internal;
     private final DroppedMessages dropped;
     private final DepartureReader departures;
-    private final BiConsumer<Long, Effect.LanesWanted> headers;
-    private final BiConsumer<Long, Effect.SchedulesDue> schedules;
-    private final Consumer<OutboxId> forwarder;
+    private final LeaderWork leader;
     private final List<QueueGroupVerticle> touched = new ArrayList<>();
+
+    /** The receivers of the effects that ask the leader for a command. The first argument of a pair is the group. */
+    public record LeaderWork(
+            Consumer<OutboxId> forwarder,
+            BiConsumer<Long, Effect.LanesWanted> headers,
+            BiConsumer<Long, Effect.SchedulesDue> schedules) {}
 
     public GroupDispatch(
             GroupVerticles verticles,
             InternalResponses internal,
             DroppedMessages dropped,
             DepartureReader departures,
-            Consumer<OutboxId> forwarder,
-            BiConsumer<Long, Effect.LanesWanted> headers,
-            BiConsumer<Long, Effect.SchedulesDue> schedules) {
-        this.schedules = schedules;
-        this.forwarder = forwarder;
+            LeaderWork leader) {
         this.verticles = verticles;
         this.internal = internal;
         this.dropped = dropped;
         this.departures = departures;
-        this.headers = headers;
+        this.leader = leader;
     }
 
     @Override
@@ -60,15 +60,15 @@ public final class GroupDispatch implements ShardStateMachine.EffectSink {
             return;
         }
         if (effect instanceof Effect.OutboxOpened opened) {
-            forwarder.accept(opened.id());
+            leader.forwarder.accept(opened.id());
             return;
         }
         if (effect instanceof Effect.LanesWanted wanted) {
-            headers.accept(groupId, wanted);
+            leader.headers.accept(groupId, wanted);
             return;
         }
         if (effect instanceof Effect.SchedulesDue due) {
-            schedules.accept(groupId, due);
+            leader.schedules.accept(groupId, due);
             return;
         }
         if (internal.takes(origin, effect)) {

@@ -74,10 +74,8 @@ final class CommandHeapTest {
                     PAUSE_WORK,
                     SET_FLOORS,
                     HOLD_GROUP -> "It changes a fixed number of fields of something that is charged already.";
-            case DECIDE ->
-                "It replaces a message that a PUBLISH was charged for by one of a limited number of outcomes.";
-            case PUT_SCHEDULE -> "ShardRequests refuses it at the tenant's limit. StateHeapTest measures schedules.";
-            case ADVANCE_SCHEDULES -> "It adds at most one run to an outbox for each schedule.";
+            case DECIDE -> "It replaces a charged message by one of a limited number of outcomes.";
+            case PUT_SCHEDULE, ADVANCE_SCHEDULES -> "The leader refuses it at the heap limit. See StateHeapTest.";
             case MOVE_LINK_CURSOR ->
                 "A group has one cursor for each slot of a link and partition. StateHeapTest measures them.";
             case SETTLE, SETTLE_RECEIPTS, DETACH_CONSUMER, ATTACH_CONSUMER, TIME_OUT, GATEWAY_LOST, TICK, FAN_OUT ->
