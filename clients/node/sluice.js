@@ -332,6 +332,11 @@ class Client {
 
   /** Stores or replaces a schedule that sends the message at each due time. Fulfilled with the outcome. */
   async repeat(queue, body, options) {
+    // With a misspelt zone or start, a schedule would run at the wrong times for good.
+    const unknown = Object.keys(options ?? {}).find((name) => !Object.hasOwn(REPEAT_OPTIONS, name));
+    if (unknown !== undefined && tagOf(options) === "Object") {
+      throw mistake(TypeError, `repeat has no option "${unknown}": use ${Object.keys(REPEAT_OPTIONS).join(", ")}`);
+    }
     const { start, ...rest } = checked("repeat", options, REPEAT_OPTIONS);
     if ((rest.everyMs === undefined) === (rest.cron === undefined)) {
       throw mistake(TypeError, "repeat needs either everyMs (an interval) or cron (an expression)");

@@ -27,6 +27,7 @@ assert.deepEqual(texts(await take(client, "g/work", 1)), ["v3"]);
 // A schedule is listed, paused and cancelled.
 const DAILY = { id: "daily", cron: "30 9 * * *", zone: "Asia/Kolkata", start: new Date("2099-01-01T00:00Z") };
 await assert.rejects(client.repeat("g/work", "", { ...DAILY, zone: "Mars" }), /no time zone 'Mars'/);
+await assert.rejects(client.repeat("g/work", "", { ...DAILY, tz: "UTC" }), /no option "tz"/);
 assert.equal(await client.repeat("g/work", "report", DAILY), "scheduled");
 const [daily] = (await client.listSchedules("g/work")).schedules;
 assert.deepEqual([daily.id, daily.text, daily.dueMs], ["daily", "report", Date.parse("2099-01-01T04:00Z")]);

@@ -139,6 +139,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
 
         List<Delivery> takeAll() {
             List<Delivery> all = messages.stream().map(VertxDelivery::delivery).toList();
+            messages.forEach(VertxDelivery::markReleased);
             messages.clear();
             bytes = 0;
             return all;

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.vertx.core.MultiMap;
@@ -36,7 +37,7 @@ final class VertxBodies {
         } else if (body instanceof VertxMessage received) {
             return Message.of(received.bodyAsBuffer().getBytes())
                     .withKey(received.key())
-                    .withHeaders(received.headers());
+                    .withHeaders(LastFailure.removeFrom(received.headers()));
         } else if (body instanceof Buffer buffer) {
             return typed(buffer.getBytes(), BYTES);
         } else if (body instanceof byte[] bytes) {
@@ -68,7 +69,7 @@ final class VertxBodies {
                 headers.put(name, value);
             }
         }
-        return message.withHeaders(headers);
+        return message.withHeaders(LastFailure.removeFrom(headers));
     }
 
     /**

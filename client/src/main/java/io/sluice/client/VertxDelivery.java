@@ -208,9 +208,17 @@ public final class VertxDelivery implements VertxMessage {
      * {@link #release}, this does not mark the later deliveries of its message key as requeued.
      */
     synchronized void releaseUnseen() {
-        decision = "released";
+        markReleased();
         flow.consumer().nack(delivery.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
         flow.settled(delivery);
+    }
+
+    /** Records that the message goes back without its handler, which ends its span. */
+    synchronized void markReleased() {
+        if (decision == null && span != null) {
+            span.end(null);
+        }
+        decision = "released";
     }
 
     /** Returns the consumer's context, with the locals of this message. */

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.sluice.vertxaccess.VertxRuntime;
@@ -50,7 +51,8 @@ final class VertxSpan {
                     .call(() -> outcome)
                     .onComplete(done -> tracer.receiveResponse(caller, null, span, done.cause(), TagExtractor.empty()));
         }
-        return message.withHeaders(headers);
+        Message traced = message.withHeaders(headers);
+        return MessageWriter.problem(traced) == null ? traced : message;
     }
 
     /** Begins the span of a delivered message. Returns null if Vert.x has no tracer. */

@@ -3972,10 +3972,7 @@ components:
       content:
         application/json:
           schema:
-            title: ScheduleAnswer
-            oneOf:
-              - $ref: "#/components/schemas/ScheduleStored"
-              - $ref: "#/components/schemas/Preview"
+            $ref: "#/components/schemas/ScheduleStored"
     DeferredDecided:
       description: The message has the requested outcome.
       content:
@@ -8062,6 +8059,14 @@ components:
         due:
           type: string
           description: When the next occurrence is due, by this node's clock. Absent for a paused schedule.
+        dryRun:
+          type: boolean
+        consequences:
+          $ref: "#/components/schemas/Consequences"
+        drops:
+          type: boolean
+        needsForce:
+          type: boolean
         changes:
           type: array
           items:

@@ -1,5 +1,7 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.protocol.LastFailure;
+import io.sluice.gatewayamqp091.codec.ContentProperties;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.Wire;
@@ -12,6 +14,9 @@ import java.util.function.Consumer;
 
 /** Writes frames to one client. */
 final class RabbitWriter {
+    /** What the frame of a content header has beside its properties. */
+    private static final int CONTENT_HEADER_BYTES = 20;
+
     static final Consumer<FieldWriter> NO_FIELDS = fields -> {};
 
     private final FrameOutput output;
@@ -47,7 +52,7 @@ final class RabbitWriter {
         if (!closing) {
             ByteBuf out = output.begin();
             FrameLayout.method(out, channel, method, fields);
-            FrameLayout.content(out, channel, message.properties(), message.body(), maxFrameBytes);
+            FrameLayout.content(out, channel, fitting(message.properties(), maxFrameBytes), message.body(), maxFrameBytes);
             output.end(bounded);
         }
     }
@@ -84,5 +89,15 @@ final class RabbitWriter {
         output.begin().writeLong(FrameLayout.PROTOCOL_HEADER);
         output.end(false);
         closing = true;
+    }
+
+    /** A client closes its connection for a frame that is too large, so the reason of a failure must not cause one. */
+    private static ContentProperties fitting(ContentProperties properties, int maxFrameBytes) {
+        return properties.sizeBytes() + CONTENT_HEADER_BYTES <= maxFrameBytes
+                ? properties
+                : properties
+                        .withoutHeader(LastFailure.REASON_HEADER)
+                        .withoutHeader(LastFailure.TIME_HEADER)
+                        .withoutHeader(LastFailure.CONSUMER_HEADER);
     }
 }

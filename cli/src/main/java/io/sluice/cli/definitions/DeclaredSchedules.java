@@ -123,7 +123,7 @@ final class DeclaredSchedules {
         preview.putArray("inUse")
                 .addObject()
                 .put("item", item)
-                .put("what", what + " is stored")
+                .put("what", what + " would be cancelled")
                 .put("known", true);
         JsonNode body = AdminApi.JSON.createObjectNode().put("id", id);
         return new Step("tenant", tenant, preview, () -> {

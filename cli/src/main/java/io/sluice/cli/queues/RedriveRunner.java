@@ -82,7 +82,7 @@ final class RedriveRunner {
                                 : ": the target queue of the others is full or missing (--to names another"
                                         + " queue), or they have left meanwhile");
         if (after > 0) {
-            admin.say("more messages have arrived meanwhile, so some were not examined: list the groups again");
+            admin.say("more messages may have arrived meanwhile, which were not examined: list the groups again");
         }
         admin.done(
                 AdminApi.JSON

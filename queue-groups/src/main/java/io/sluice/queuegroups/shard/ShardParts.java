@@ -233,7 +233,6 @@ final class ShardParts {
         leader.lookAround(log.status().freeDiskBytes(), tooFewHaveRoom);
     }
 
-    /** Any thread. */
     /** A nack must pass every limit, so it loses its reasons where a publish would be refused. */
     private ShardCommand withinLimits(ShardCommand command) {
         boolean lacksRoom = FailureReasons.areIn(command)
@@ -247,6 +246,7 @@ final class ShardParts {
                 context, leader, env.tenants(), node.threads().bodies(), shardStats);
     }
 
+    /** Any thread. */
     private void propose(ShardCommand command) {
         context.runOnContext(now -> leader.propose(new Pending(command, null)));
     }

@@ -1,5 +1,8 @@
 package io.sluice.tenantmanager.fakes;
 
+import io.sluice.protocol.Repetition;
+import io.sluice.protocol.ScheduleSection;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.BindingSpec;
@@ -344,6 +347,13 @@ public final class RecordingShards implements DataShards {
         return shard == failingShard ? Future.failedFuture("shard has no leader") : Future.succeededFuture(outcome);
     }
 
+    private static SchedulePage schedules() {
+        ByteBuffer message = new ScheduleSection(new Repetition(0, "@hourly", "UTC", 0))
+                .attachTo(MessageWriter.toBuffer(Message.of("tick")), Deferral.afterDelay("a", 0));
+        var item = new SchedulePage.Item(1, false, 2, 3, 4, 5, message.remaining(), message);
+        return new SchedulePage(List.of(item), DeferredPage.Cursor.START);
+    }
+
     /** One message with the body {@code four}. */
     private static DeferredPage deferred(DeferredPage.Query query) {
         Deferral deferral = query.part() == DeferredPage.Part.PREPARED
@@ -398,6 +408,8 @@ public final class RecordingShards implements DataShards {
             return peek(peek);
         } else if (query instanceof DeferredPage.Query asked) {
             return unless(shard == failingShard, deferred(asked));
+        } else if (query instanceof SchedulePage.Query) {
+            return unless(shard == failingShard, schedules());
         } else if (query instanceof UsagePage.Query usage) {
             return Future.succeededFuture(UsagePage.empty(usage));
         } else if (query instanceof ConsumerGroupPage.Query || query instanceof TransactionPage.Query) {
@@ -479,8 +491,10 @@ public final class RecordingShards implements DataShards {
         ByteBuf content = Unpooled.buffer();
         MessageWriter.write(stored, content);
         ByteBuffer shown = peek.content() ? content.nioBuffer() : ByteBuffer.allocate(0);
+        // A scan for failures follows the cursor, so its page must be the last.
+        boolean isScan = !peek.content() && peek.most() > 100;
         return Future.succeededFuture(new PeekedMessages(
-                List.of(new InspectedMessage(7, 2, 1, 1_000, 0, shown.remaining(), DEAD_LETTER, shown)), 7));
+                List.of(new InspectedMessage(7, 2, 1, 1_000, 0, shown.remaining(), DEAD_LETTER, shown)), isScan ? 0 : 7));
     }
 
     @Override

@@ -34,10 +34,11 @@ final class DeferredFailover implements SharedKill.Scenario {
         byte[] archive = archives.export(account.name());
         Eventually.gets(() -> archives.get("tenants?limit=1000").encode().contains(copy)
                 || !archives.upload(archive, copy, 201).isEmpty());
-        assertThat(Stream.of("/scheduled", "/prepared", "/schedules")
+        assertThat(Stream.of("/scheduled", "/prepared")
                         .map(list -> Eventually.gets(() -> archives.get("tenants/" + copy + QUEUE + list))))
                 .isEqualTo(before);
 
+        assertThat(archives.get("tenants/" + copy + QUEUE + "/schedules").encode()).contains("@yearly");
         shared.kill();
         assertThat(tenant.lists()).isEqualTo(before);
         assertThat(tenant.admin("POST", QUEUE + "/scheduled/cancel", "{'id':'s1'}")
@@ -45,6 +46,6 @@ final class DeferredFailover implements SharedKill.Scenario {
                 .isEqualTo("cancelled");
         tenant.assertCommitDelivers();
         tenant.admin("POST", QUEUE + "/scheduled/make-due", "{'id':'r'}");
-        Eventually.gets(() -> tenant.lists().get(2).encode().contains("\"occurrences\":1"));
+        Eventually.gets(() -> tenant.admin("GET", QUEUE + "/schedules", "").encode().contains("\"occurrences\":1"));
     }
 }

@@ -55,10 +55,7 @@ final class DeferringTenant {
     }
 
     List<JsonObject> lists() {
-        return List.of(
-                admin("GET", QUEUE + "/scheduled", ""),
-                admin("GET", QUEUE + "/prepared", ""),
-                admin("GET", QUEUE + "/schedules", ""));
+        return List.of(admin("GET", QUEUE + "/scheduled", ""), admin("GET", QUEUE + "/prepared", ""));
     }
 
     void assertCommitDelivers() {

@@ -69,11 +69,11 @@ public record ScheduleHandler(
         shards.ask(at.group().shard(), ShardQuestion.SCHEDULES, query)
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .onFailure(failure -> request.shardFailed(at.group(), failure))
-                .onSuccess(page -> put(
+                .onSuccess(page -> request.handle(same -> put(
                         request,
                         at,
                         message,
-                        page.items().isEmpty() ? null : page.items().getFirst()));
+                        page.items().isEmpty() ? null : page.items().getFirst())));
     }
 
     private void put(Request request, QueuePath at, ByteBuffer message, SchedulePage.@Nullable Item old) {

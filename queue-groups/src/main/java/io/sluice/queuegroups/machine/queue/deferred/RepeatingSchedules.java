@@ -41,6 +41,10 @@ public final class RepeatingSchedules {
     private static final long LEADER_PAUSE_MS = 512;
 
     private static final int MAX_DOUBLINGS = 8;
+
+    /** The longest pause in a queue with few schedules. With more, each adds 2 ms, which limits the work of ticks. */
+    private static final long FEW_PAUSE_MS = 2_048;
+
     private static final int UNITS_EACH = 8;
 
     private final StateMap<RepeatingSchedule> byPosition = new StateMap<>();
@@ -155,7 +159,8 @@ public final class RepeatingSchedules {
         while (nextDueMs() <= nowMs && budget.take(UNITS_EACH)) {
             RepeatingSchedule schedule = byWakeTime.first();
             Next next = schedule.next();
-            long pauseMs = MIN_PAUSE_MS << next.attempts();
+            long maxPauseMs = Math.max(FEW_PAUSE_MS, 2L * Integer.highestOneBit(count()));
+            long pauseMs = Math.min(maxPauseMs, MIN_PAUSE_MS << next.attempts());
             if (!next.occurs()
                     || !outbox.holds(schedule.run(), schedule.history().outboxPosition())) {
                 due.add(new Due(
