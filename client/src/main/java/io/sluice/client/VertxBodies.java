@@ -1,7 +1,7 @@
 package io.sluice.client;
 
-import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Interchange;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.Message;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;

@@ -1,8 +1,8 @@
 package io.sluice.client;
 
-import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
 import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;

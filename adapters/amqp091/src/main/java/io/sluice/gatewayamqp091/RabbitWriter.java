@@ -1,15 +1,15 @@
 package io.sluice.gatewayamqp091;
 
-import io.sluice.protocol.LastFailure;
-import io.sluice.gatewayamqp091.codec.ContentProperties;
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gatewayamqp091.codec.ContentProperties;
 import io.sluice.gatewayamqp091.codec.FieldWriter;
 import io.sluice.gatewayamqp091.codec.FrameLayout;
 import io.sluice.gatewayamqp091.codec.MethodId;
 import io.sluice.gatewayamqp091.codec.ReplyException;
 import io.sluice.gatewayamqp091.message.RabbitMessage;
+import io.sluice.protocol.LastFailure;
 import java.util.function.Consumer;
 
 /** Writes frames to one client. */
@@ -52,7 +52,8 @@ final class RabbitWriter {
         if (!closing) {
             ByteBuf out = output.begin();
             FrameLayout.method(out, channel, method, fields);
-            FrameLayout.content(out, channel, fitting(message.properties(), maxFrameBytes), message.body(), maxFrameBytes);
+            FrameLayout.content(
+                    out, channel, fitting(message.properties(), maxFrameBytes), message.body(), maxFrameBytes);
             output.end(bounded);
         }
     }

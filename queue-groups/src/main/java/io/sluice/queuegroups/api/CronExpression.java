@@ -75,7 +75,9 @@ final class CronExpression {
         String[] parts = plain.strip().split(" +", -1);
         if (parts.length != FIELD_COUNT) {
             throw new IllegalArgumentException("it has " + parts.length + (parts.length == 1 ? " field" : " fields")
-                    + (parts.length > FIELD_COUNT ? "; seconds need an interval, and the zone is a setting of its own" : ""));
+                    + (parts.length > FIELD_COUNT
+                            ? "; seconds need an interval, and the zone is a setting of its own"
+                            : ""));
         } else if (plain.contains("|")) {
             throw new IllegalArgumentException("it has a |");
         }

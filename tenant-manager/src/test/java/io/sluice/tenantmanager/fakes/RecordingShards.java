@@ -1,8 +1,5 @@
 package io.sluice.tenantmanager.fakes;
 
-import io.sluice.protocol.Repetition;
-import io.sluice.protocol.ScheduleSection;
-import io.sluice.queuegroups.api.SchedulePage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.protocol.BindingSpec;
@@ -17,7 +14,9 @@ import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
+import io.sluice.protocol.Repetition;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.protocol.ScheduleSection;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.DurablePage;
@@ -47,6 +46,7 @@ import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.RedriveStatus;
 import io.sluice.queuegroups.api.RouteProbe;
 import io.sluice.queuegroups.api.RoutingPage;
+import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardQuestion;
@@ -494,7 +494,8 @@ public final class RecordingShards implements DataShards {
         // A scan for failures follows the cursor, so its page must be the last.
         boolean isScan = !peek.content() && peek.most() > 100;
         return Future.succeededFuture(new PeekedMessages(
-                List.of(new InspectedMessage(7, 2, 1, 1_000, 0, shown.remaining(), DEAD_LETTER, shown)), isScan ? 0 : 7));
+                List.of(new InspectedMessage(7, 2, 1, 1_000, 0, shown.remaining(), DEAD_LETTER, shown)),
+                isScan ? 0 : 7));
     }
 
     @Override

@@ -38,7 +38,8 @@ final class DeferredFailover implements SharedKill.Scenario {
                         .map(list -> Eventually.gets(() -> archives.get("tenants/" + copy + QUEUE + list))))
                 .isEqualTo(before);
 
-        assertThat(archives.get("tenants/" + copy + QUEUE + "/schedules").encode()).contains("@yearly");
+        assertThat(archives.get("tenants/" + copy + QUEUE + "/schedules").encode())
+                .contains("@yearly");
         shared.kill();
         assertThat(tenant.lists()).isEqualTo(before);
         assertThat(tenant.admin("POST", QUEUE + "/scheduled/cancel", "{'id':'s1'}")
@@ -46,6 +47,7 @@ final class DeferredFailover implements SharedKill.Scenario {
                 .isEqualTo("cancelled");
         tenant.assertCommitDelivers();
         tenant.admin("POST", QUEUE + "/scheduled/make-due", "{'id':'r'}");
-        Eventually.gets(() -> tenant.admin("GET", QUEUE + "/schedules", "").encode().contains("\"occurrences\":1"));
+        Eventually.gets(
+                () -> tenant.admin("GET", QUEUE + "/schedules", "").encode().contains("\"occurrences\":1"));
     }
 }
