@@ -29,27 +29,18 @@ class TenantKeyTest {
             "(group move|operator|identity|encryption|plan|backup|version|node(?! audit)|tenant(?! get| usage)).*";
 
     /** Where made-up arguments do not do. */
-    private static final Map<String, String> ARGUMENTS = Map.of(
-            "apply",
-            "-f FILE",
-            "queue trace",
-            "g/q --id 1",
-            "exchange bind",
-            "g/x --queue q",
-            "exchange unbind",
-            "g/x --queue q",
-            "key create-devices",
-            "--names FILE.txt -p publish:g/q",
-            "import rabbitmq",
-            "FILE",
-            "share accept",
-            "shop:g/q --into g/q",
-            "share remove",
-            "shop:g/q",
-            "share skip",
-            "shop:g/q --offset 1",
-            "limits set",
-            "--queue g/q publish.messagesPerSecond=1");
+    private static final Map<String, String> ARGUMENTS = Map.ofEntries(
+            Map.entry("apply", "-f FILE"),
+            Map.entry("queue trace", "g/q --id 1"),
+            Map.entry("exchange bind", "g/x --queue q"),
+            Map.entry("exchange unbind", "g/x --queue q"),
+            Map.entry("key create-devices", "--names FILE.txt -p publish:g/q"),
+            Map.entry("import rabbitmq", "FILE"),
+            Map.entry("share accept", "shop:g/q --into g/q"),
+            Map.entry("share remove", "shop:g/q"),
+            Map.entry("share skip", "shop:g/q --offset 1"),
+            Map.entry("limits set", "--queue g/q publish.messagesPerSecond=1"),
+            Map.entry("schedules put", "g/q --id 1 --every 1h"));
 
     @TempDir
     Path dir;
