@@ -112,6 +112,7 @@ class PublishCommandIT {
         assertEnded(cli.call("scheduled list orders/created --count 2"), 0, "there may be more: --after");
         assertThat(cli.call("scheduled list orders/created").out())
                 .containsPattern("50% a/ü +2033-01-31T08:00:00Z.* one");
+        assertEnded(cli.call("publish orders/created two --replace --schedule-after 1h" + id), 0, "has replaced");
         assertEnded(cli.call("scheduled cancel orders/created" + id), 0, "is cancelled");
         assertEnded(cli.call("scheduled cancel orders/created --id other"), 1, "no scheduled message 'other'");
 

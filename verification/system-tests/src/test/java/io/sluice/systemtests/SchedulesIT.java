@@ -1,5 +1,9 @@
 package io.sluice.systemtests;
 
+import io.sluice.client.VertxPublisher;
+import io.sluice.client.VertxClient;
+import io.sluice.client.VertxSluice;
+import io.vertx.core.Vertx;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -84,6 +88,26 @@ class SchedulesIT {
         assertThat(client.makeDue("g/q", "a").get()).isEqualTo(ScheduleOutcome.MADE_DUE);
         assertThat(new String(consume(client).take().body(), UTF_8)).isIn("v57", "v58", "v59");
         assertThat(client.listScheduled("g/q", "", 10).get().messages()).isEmpty();
+    }
+
+    @Test
+    void theVertxApiHasTheSameCalls(Tenant tenant) throws Exception {
+        tenant.createQueue("g/q");
+        Vertx vertx = Vertx.vertx();
+        try {
+            VertxClient client = VertxSluice.connectAsync(vertx, tenant.options().build()).await();
+            VertxPublisher<Object> publisher = client.publisher("g/q").await();
+            Deferral later = Deferral.afterDelay("a", 3_600_000);
+            assertThat(publisher.replace(Message.of(""), later).await()).isEqualTo(ScheduleOutcome.SCHEDULED);
+            assertThat(publisher.replace(Message.of(""), later).await()).isEqualTo(ScheduleOutcome.REPLACED);
+            assertThat(client.makeDue("g/q", "a").await()).isEqualTo(ScheduleOutcome.MADE_DUE);
+            publisher.repeat(Message.of(""), "r", EACH_SECOND).await();
+            assertThat(client.pauseSchedule("g/q", "r").await()).isEqualTo(ScheduleOutcome.PAUSED);
+            assertThat(client.listSchedules("g/q", "", 5).await().schedules()).allMatch(each -> each.status().paused()).hasSize(1);
+            assertThat(client.resumeSchedule("g/q", "r").await()).isEqualTo(ScheduleOutcome.RESUMED);
+        } finally {
+            vertx.close().await();
+        }
     }
 
     @Test

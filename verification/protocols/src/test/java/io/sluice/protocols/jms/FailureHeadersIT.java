@@ -62,6 +62,23 @@ class FailureHeadersIT {
     }
 
     @Test
+    void amqp091OmitsAReasonThatWouldExceedTheFrameSize(Account account) throws Exception {
+        define(account);
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setUri(account.url("amqp"));
+        factory.setRequestedFrameMax(8_192);
+        try (var connection = factory.newConnection()) {
+            Channel channel = connection.createChannel();
+            var sent = new AMQP.BasicProperties.Builder().headers(Map.of("pad", "x".repeat(8_100)));
+            channel.basicPublish("", "work", sent.build(), new byte[1]);
+            failOnce(account);
+            assertThat(channel.basicGet("work", true).getProps().getHeaders())
+                    .containsKey("pad")
+                    .doesNotContainKey(LastFailure.REASON_HEADER);
+        }
+    }
+
+    @Test
     void amqp1ShowsTheReasonAsAnApplicationProperty(Account account) throws Exception {
         define(account);
         try (JmsApp app = new JmsApp(account)) {
