@@ -58,6 +58,7 @@ final class ChangeDoorTest {
             "QUEUE_PAST",
             "ROUTE",
             "ROUTING",
+            "SCHEDULES",
             "STATS",
             "STREAM_PRODUCERS",
             "STREAMS",
