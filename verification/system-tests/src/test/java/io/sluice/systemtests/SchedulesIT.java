@@ -1,9 +1,5 @@
 package io.sluice.systemtests;
 
-import io.sluice.client.VertxPublisher;
-import io.sluice.client.VertxClient;
-import io.sluice.client.VertxSluice;
-import io.vertx.core.Vertx;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +9,9 @@ import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
 import io.sluice.client.Schedule;
 import io.sluice.client.SluiceClient;
+import io.sluice.client.VertxClient;
+import io.sluice.client.VertxPublisher;
+import io.sluice.client.VertxSluice;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Message;
@@ -21,6 +20,7 @@ import io.sluice.protocol.ScheduleOutcome;
 import io.sluice.protocol.StartPosition;
 import io.sluice.testkit.Tenant;
 import io.sluice.testsupport.Eventually;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +95,8 @@ class SchedulesIT {
         tenant.createQueue("g/q");
         Vertx vertx = Vertx.vertx();
         try {
-            VertxClient client = VertxSluice.connectAsync(vertx, tenant.options().build()).await();
+            VertxClient client =
+                    VertxSluice.connectAsync(vertx, tenant.options().build()).await();
             VertxPublisher<Object> publisher = client.publisher("g/q").await();
             Deferral later = Deferral.afterDelay("a", 3_600_000);
             assertThat(publisher.replace(Message.of(""), later).await()).isEqualTo(ScheduleOutcome.SCHEDULED);
@@ -103,7 +104,9 @@ class SchedulesIT {
             assertThat(client.makeDue("g/q", "a").await()).isEqualTo(ScheduleOutcome.MADE_DUE);
             publisher.repeat(Message.of(""), "r", EACH_SECOND).await();
             assertThat(client.pauseSchedule("g/q", "r").await()).isEqualTo(ScheduleOutcome.PAUSED);
-            assertThat(client.listSchedules("g/q", "", 5).await().schedules()).allMatch(each -> each.status().paused()).hasSize(1);
+            assertThat(client.listSchedules("g/q", "", 5).await().schedules())
+                    .allMatch(each -> each.status().paused())
+                    .hasSize(1);
             assertThat(client.resumeSchedule("g/q", "r").await()).isEqualTo(ScheduleOutcome.RESUMED);
         } finally {
             vertx.close().await();
