@@ -122,9 +122,11 @@ class FrameCodecTest {
                 || frame instanceof Unsubscribe
                 || frame instanceof Subscribed
                 || frame instanceof Nack
+                || frame instanceof SettleReceipts
                 || frame instanceof ResumeConsumer);
         frames.addAll(SampleFrames.withOptions());
         frames.add(new Nack(1, Nack.Outcome.DISCARD, 0, Ranges.of(2, 3), "no stock"));
+        frames.add(new SettleReceipts(1, SettleReceipts.Action.DISCARD, 0, List.of(new byte[32]), "no stock"));
         frames.add(new Subscribed(1, 2, 3, 4, 5, true, new QueueBounds(6, 7, 8), true));
         frames.add(new ResumeConsumer(1, 2, 3, 4, 5, "g/q", 6, List.of(new PartitionTags(7, 8, 9, 10))));
         for (Frame frame : frames) {
