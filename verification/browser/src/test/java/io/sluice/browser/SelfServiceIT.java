@@ -235,7 +235,7 @@ class SelfServiceIT {
             String[] parts = page.split("\\|", 2);
             browser.go((page.startsWith("/") ? "tenant/" + shop.name() : "") + parts[0]);
             browser.sees(parts[1]);
-            assertThat(browser.buttons()).as(page).isSubsetOf("Trace", "Show route");
+            assertThat(browser.buttons()).as(page).allMatch(name -> name.matches("Trace|Show route|Show \\d+ more"));
             browser.fitsAPhone("viewer-" + parts[0].replaceAll("\\W", ""));
         }
         assertThat(browser.complaints()).isEmpty();
