@@ -66,11 +66,13 @@ public final class GeneratedOnboarding {
         api.putPlan("java", new PlanPut().limits(limits), null, null, null, null, null);
         Queue news = new Queue().name("news").form("topic").ttlMs(LARGE).subscriptions(Map.of("big", "#"));
         news.selectors(Map.of("big", "total > 100")).labels(Map.of("team", "shop"));
+        Queue jobs = new Queue().name("jobs").form("work");
+        Queue events = new Queue().name("events").form("stream");
         TenantPut body = new TenantPut()
                 .limits(limits)
                 .addLimitRulesItem(
                         new LimitRule().scope("key:app").limit("publish.messagesPerSecond").value(new LimitValue(7L)))
-                .addGroupsItem(new Group().name("orders").addQueuesItem(news))
+                .addGroupsItem(new Group().name("orders").queues(List.of(news, jobs, events)))
                 .addKeysItem(new KeySpec().name("app").addPermissionsItem("publish:*/*"))
                 .addKeysItem(new KeySpec().name("vault").addPermissionsItem("consume:*/*").secret(secret));
         expect(true, putTenant(body, true).getPreview().getCreated());
@@ -140,11 +142,13 @@ public final class GeneratedOnboarding {
 
     /** Calls each GET whose required parameters are known here. */
     private void readEverything() throws Exception {
-        Map<String, String> known = Map.of("tenant", "java", "plan", "java", "group", "orders", "queue", "news");
+        Map<String, String> queues = Map.of("listFailures", "jobs", "peekNewest", "events");
         Map<String, Method> methods = new HashMap<>();
         Arrays.stream(DefaultApi.class.getMethods()).forEach(method -> methods.put(method.getName(), method));
         int readCount = 0;
         for (Method method : methods.values()) {
+            String queue = queues.getOrDefault(method.getName(), "news");
+            Map<String, String> known = Map.of("tenant", "java", "plan", "java", "group", "orders", "queue", queue);
             Method builder = methods.get(method.getName() + "Call");
             Object[] arguments = Arrays.stream(method.getParameters())
                     .map(each -> each.isAnnotationPresent(Nonnull.class) ? known.get(each.getName()) : null)
