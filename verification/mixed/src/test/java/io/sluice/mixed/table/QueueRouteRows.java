@@ -85,6 +85,13 @@ final class QueueRouteRows {
         Function<Dice, JsonObject> subscription = dice -> path("subscription", dice.any("s", "s", "t"));
         return List.of(
                 new Row("peek", 4, Judge.Effect.CLIENTS, dice -> new JsonObject(), RouteCall::perform),
+                new Row("peekNewest", 2, Judge.Effect.CLIENTS, dice -> new JsonObject(), RouteCall::perform),
+                new Row(
+                        "listScheduled",
+                        2,
+                        Judge.Effect.CLIENTS,
+                        dice -> request(JsonObject.of("text", dice.any("1", "absent")), null),
+                        RouteCall::perform),
                 row("redrive", 12, dice -> dice.percent(70) ? body("to", dice.otherQueue()) : body()),
                 row(
                         "redriveFailures",
