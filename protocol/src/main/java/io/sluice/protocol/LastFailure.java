@@ -28,6 +28,8 @@ public record LastFailure(String reason, long timestampMs, String consumer) {
 
     public static final String CONSUMER_HEADER = "sluice-failure-consumer";
 
+    public static final List<String> HEADERS = List.of(REASON_HEADER, TIME_HEADER, CONSUMER_HEADER);
+
     private static final int MAX_CONSUMER_BYTES = 128;
     private static final byte[] REASON_NAME = REASON_HEADER.getBytes(StandardCharsets.UTF_8);
 
@@ -103,7 +105,7 @@ public record LastFailure(String reason, long timestampMs, String consumer) {
             return headers;
         }
         Map<String, String> others = new LinkedHashMap<>(headers);
-        others.keySet().removeAll(List.of(REASON_HEADER, TIME_HEADER, CONSUMER_HEADER));
+        others.keySet().removeAll(HEADERS);
         return others;
     }
 

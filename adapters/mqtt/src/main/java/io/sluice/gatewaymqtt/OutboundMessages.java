@@ -19,6 +19,7 @@ import io.sluice.gatewaymqtt.UnackedDeliveries.Naming;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
 import io.sluice.protocol.Interchange;
+import io.sluice.protocol.LastFailure;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Retain;
 import io.sluice.protocol.SessionEntries;
@@ -27,6 +28,7 @@ import io.sluice.queuegroups.api.sessionstate.StoredMqttSession;
 import io.sluice.tenantmanager.api.Limits;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writes deliveries to one client in their order, as far as its Receive Maximum goes. */
@@ -317,11 +319,15 @@ final class OutboundMessages {
         if (body.isCompressed() && context.writer().isV5()) {
             properties.add(new MqttProperties.UserProperty(PlainBodies.ENCODING_HEADER, PlainBodies.LZ4_ENCODING));
         }
-        return context.writer()
+        Function<MqttProperties, @Nullable ByteBuf> packetWith = chosen -> context.writer()
                 .encode(new MqttPublishMessage(
                         header,
-                        new MqttPublishVariableHeader(message.topic, packetId, properties),
+                        new MqttPublishVariableHeader(message.topic, packetId, chosen),
                         Unpooled.wrappedBuffer(body.bytes())));
+        ByteBuf packet = packetWith.apply(properties);
+        return packet == null && LastFailure.of(next.messages(), next.at()) != null
+                ? packetWith.apply(MqttMessages.withoutFailure(properties))
+                : packet;
     }
 
     private MqttProperties properties(Delivery<DeliverySource> next, MessageCopy copy) {

@@ -194,6 +194,20 @@ public final class MqttMessages {
         return properties;
     }
 
+    /** Returns the properties without those that describe the message's last failure. */
+    public static MqttProperties withoutFailure(MqttProperties properties) {
+        MqttProperties kept = new MqttProperties();
+        for (MqttProperties.MqttProperty<?> property : properties.listAll()) {
+            if (property.propertyId() != MqttProperties.USER_PROPERTY) {
+                kept.add(property);
+            }
+        }
+        pairs(properties).stream()
+                .filter(pair -> !LastFailure.HEADERS.contains(pair.key))
+                .forEach(pair -> kept.add(new MqttProperties.UserProperty(pair.key, pair.value)));
+        return kept;
+    }
+
     /** Any client can write an origin section. Returns null for one that {@link #store} did not write. */
     private @Nullable MqttProperties unpack(ByteBuf packet) {
         try {

@@ -16,7 +16,9 @@ import io.sluice.protocols.SharedNodes;
 import io.sluice.protocols.eventbus.BridgeSocket;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -108,12 +110,26 @@ class FailureHeadersIT {
 
     @Test
     void mqttShowsTheReasonAsAUserProperty(Account account) throws Exception {
+        assertThat(mqttPropertiesAfterAFailure(account, 10_000))
+                .contains("n=7", LastFailure.REASON_HEADER + "=" + REASON);
+    }
+
+    @Test
+    void mqttOmitsAReasonThatWouldExceedTheMaximumPacketSize(Account account) throws Exception {
+        assertThat(mqttPropertiesAfterAFailure(account, 1_060)).containsExactly("n=7");
+    }
+
+    /** The message has a payload of 1,000 bytes. */
+    private static List<String> mqttPropertiesAfterAFailure(Account account, int maxPacketBytes) throws Exception {
         define(account);
         var client = Mqtt5Client.builder()
                 .serverHost(Account.HOST)
                 .serverPort(account.port("mqtt"))
                 .buildBlocking();
         client.connectWith()
+                .restrictions()
+                .maximumPacketSize(maxPacketBytes)
+                .applyRestrictions()
                 .simpleAuth()
                 .username(account.name())
                 .password(account.key().getBytes(UTF_8))
@@ -123,15 +139,16 @@ class FailureHeadersIT {
             client.publishWith()
                     .topic("$queue/amqp/work")
                     .qos(MqttQos.AT_LEAST_ONCE)
+                    .payload(new byte[1_000])
                     .userProperties()
                     .add("n", "7")
                     .applyUserProperties()
                     .send();
             failOnce(account);
             client.subscribeWith().topicFilter("$queue/amqp/work").send();
-            assertThat(received.receive().getUserProperties().asList())
+            return received.receive(20, TimeUnit.SECONDS).orElseThrow().getUserProperties().asList().stream()
                     .map(each -> each.getName() + "=" + each.getValue())
-                    .contains("n=7", LastFailure.REASON_HEADER + "=" + REASON);
+                    .toList();
         } finally {
             client.disconnect();
         }
