@@ -114,6 +114,7 @@ final class ShardRequests {
     private void define(ShardCommand command, Message<Object> message) {
         boolean brings = command.type() == CommandType.IMPORT_STATE
                 || command.type() == CommandType.IMPORT_MESSAGES
+                || command.type() == CommandType.PUT_SCHEDULE
                 || command.type() == CommandType.FORWARD;
         if (brings && leader.isShortOfDisk()) {
             message.fail(ErrorCode.UNAVAILABLE.wire(), "disk reserve: nodes are short of disk space");

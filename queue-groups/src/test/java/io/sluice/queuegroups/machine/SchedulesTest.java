@@ -18,6 +18,7 @@ import io.sluice.queuegroups.Seeds;
 import io.sluice.queuegroups.api.DeferredPage.Cursor;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.SchedulePage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -206,6 +207,36 @@ class SchedulesTest extends DeferringRig {
         repeat(1, 1, EVERY_10_S);
         List.of(PAUSE, MAKE_DUE, RESUME).forEach(decision -> change(1, decision));
         assertThat(takeFor(10)).containsExactly("1@0", "1@10");
+    }
+
+    @Test
+    void aResumeAfterAHeldOccurrenceReplaysNothingOfThePause() {
+        repeat(1, 1, EVERY_10_S);
+        admits = false;
+        List.of(PAUSE, MAKE_DUE).forEach(decision -> change(1, decision));
+        pass(3_600_000);
+        change(1, RESUME);
+        admits = true;
+        assertThat(takeFor(10)).containsExactly("1@3600", "1@3610");
+        assertThat(first().history().skippedCount()).isZero();
+    }
+
+    @Test
+    void aMergeKeepsAScheduleAndAScheduledMessageWithOneId() {
+        repeat(1, 1, EVERY_10_S);
+        shards.keep(GROUP, OTHER);
+        group.apply(new DefineQueueCommand(1_000, 30, 0, "q20", QueueOptions.DEFAULT));
+        schedule(30, 1, 500);
+        group.apply(new DefineQueueCommand(
+                1_001, OTHER, 0, QueueSurvey.mergeName("q20"), QueueOptions.DEFAULT, null, "q20"));
+        List.of(400, 100, 2_000).forEach(this::pass);
+        assertThat(group.drain(30, SettleCommand.Outcome.ACK))
+                .as("the scheduled message")
+                .hasSize(1);
+        pass(7_500);
+        assertThat(group.drain(30, SettleCommand.Outcome.ACK))
+                .as("the occurrence")
+                .hasSize(1);
     }
 
     @Test

@@ -8,15 +8,14 @@ import io.sluice.queuegroups.api.TenantWorkers;
 import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand;
 import io.sluice.queuegroups.api.command.AdvanceSchedulesCommand.Advance;
 import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.leader.ScheduleRequests.Request;
 import io.sluice.queuegroups.shard.stats.ShardStats;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -33,9 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class ScheduleAdvancer {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduleAdvancer.class);
 
-    /** The most requests of one tenant that wait. */
-    private static final int MAX_WAITING = 20_000;
-
     private static final int MAX_BATCH = 64;
 
     /** A wait for a rate ends after this long, so that a raised limit takes effect. */
@@ -48,14 +44,10 @@ public final class ScheduleAdvancer {
     private final ShardStats stats;
 
     /** A tenant has an entry while one of its batches is with a worker, or waits for a rate. */
-    private final Map<Long, SequencedMap<Key, Request>> waiting = new HashMap<>();
+    private final Map<Long, ScheduleRequests> waiting = new HashMap<>();
 
     /** The time zones that were reported as missing. */
     private final Set<String> missingZones = ConcurrentHashMap.newKeySet();
-
-    private record Key(QueueId queue, long hash) {}
-
-    private record Request(QueueId queue, SchedulesDue.Due due, long nowMs) {}
 
     public ScheduleAdvancer(
             Context context, ShardLeader leader, TenantLookup tenants, TenantWorkers workers, ShardStats stats) {
@@ -70,14 +62,10 @@ public final class ScheduleAdvancer {
     public void ask(long groupId, SchedulesDue asked) {
         context.runOnContext(now -> {
             boolean idle = !waiting.containsKey(asked.tenantId());
-            SequencedMap<Key, Request> requests =
-                    waiting.computeIfAbsent(asked.tenantId(), id -> new LinkedHashMap<>());
+            ScheduleRequests requests = waiting.computeIfAbsent(asked.tenantId(), id -> new ScheduleRequests());
             QueueId queue = new QueueId(groupId, asked.queueId());
-            for (SchedulesDue.Due due : asked.schedules()) {
-                if (requests.size() < MAX_WAITING) {
-                    requests.put(new Key(queue, due.hash()), new Request(queue, due, asked.nowMs()));
-                }
-            }
+            long receivedNanos = System.nanoTime();
+            asked.schedules().forEach(due -> requests.add(new Request(queue, due, asked.nowMs(), receivedNanos)));
             if (idle) {
                 admit(asked.tenantId(), requests);
             }
@@ -85,27 +73,33 @@ public final class ScheduleAdvancer {
     }
 
     /** Takes the first requests of one queue that the tenant's limits admit. */
-    private void admit(long tenantId, SequencedMap<Key, Request> requests) {
+    private void admit(long tenantId, ScheduleRequests requests) {
+        long nowNanos = System.nanoTime();
         if (!requests.isEmpty() && isRefused(tenantId)) {
-            requests.values().removeIf(each -> each.due.occurs());
+            requests.dropOccurrences();
         }
-        if (requests.isEmpty() || !leader.leads()) {
+        Request next = requests.first(nowNanos);
+        if (next == null || !leader.leads()) {
             waiting.remove(tenantId);
             return;
         }
         List<Request> batch = new ArrayList<>();
-        QueueId queue = requests.firstEntry().getValue().queue;
+        QueueId queue = next.queue();
         long waitMs = 0;
-        while (waitMs == 0 && batch.size() < MAX_BATCH && !requests.isEmpty()) {
-            Request next = requests.firstEntry().getValue();
-            if (!next.queue.equals(queue)) {
-                break;
-            }
-            waitMs = next.due.occurs() ? tenants.reserveOccurrence(tenantId, next.due.bytes()) : 0;
+        while (waitMs == 0
+                && batch.size() < MAX_BATCH
+                && next != null
+                && next.queue().equals(queue)) {
+            waitMs = next.due().occurs()
+                    ? tenants.reserveOccurrence(tenantId, next.due().bytes())
+                    : 0;
             if (waitMs == 0) {
-                batch.add(requests.pollFirstEntry().getValue());
+                batch.add(next);
+                requests.removeFirst();
+                next = requests.first(nowNanos);
             }
         }
+
         if (batch.isEmpty()) {
             context.owner().setTimer(Math.min(waitMs, MAX_WAIT_MS), fired -> admit(tenantId, requests));
         } else {
@@ -129,9 +123,9 @@ public final class ScheduleAdvancer {
         workers.work(tenantId, () -> {
             Request request = rest.next();
             try {
-                advances.add(advanceOf(request.due, request.nowMs));
+                advances.add(advanceOf(request.due(), request.nowMs()));
             } catch (RuntimeException e) {
-                String zone = request.due.recurrence().repetition().zone();
+                String zone = request.due().recurrence().repetition().zone();
                 if (missingZones.add(zone)) {
                     LOG.warn("repeating schedules in the time zone '{}' wait: update this node's JDK", zone, e);
                 }

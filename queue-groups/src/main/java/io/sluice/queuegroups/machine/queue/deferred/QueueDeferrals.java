@@ -236,8 +236,8 @@ public final class QueueDeferrals {
     }
 
     /**
-     * Moves the messages to another queue of the group. One whose id is in use there stays here. Such a schedule is
-     * dropped instead, since it would never end, and its job would run twice.
+     * Moves the messages to another queue of the group. One whose id is in use there stays here. A schedule cannot
+     * stay, since it would never end. It yields to another schedule, and changes places with a scheduled message.
      */
     public void moveTo(QueueDeferrals other) {
         ScheduledMessages staying = new ScheduledMessages();
@@ -249,7 +249,11 @@ public final class QueueDeferrals {
         });
         scheduled = staying;
         for (RepeatingSchedule each : List.copyOf(schedules.all())) {
-            if (other.schedules.find(each.hash()) == null && !other.scheduled.has(each.hash())) {
+            if (other.schedules.find(each.hash()) == null) {
+                Run displaced = other.scheduled.remove(each.hash());
+                if (displaced != null) {
+                    scheduled.add(displaced, displaced.readyMs(), context.nowMs());
+                }
                 other.schedules.adopt(each);
             } else {
                 context.ledger().release(each.run());

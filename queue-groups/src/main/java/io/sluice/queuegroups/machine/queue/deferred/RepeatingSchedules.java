@@ -140,8 +140,8 @@ public final class RepeatingSchedules {
 
     void setPaused(RepeatingSchedule schedule, boolean paused, long nowMs) {
         if (schedule.paused() != paused) {
-            // An occurrence of a paused schedule was made due on purpose.
-            Next next = !paused && schedule.next().occurs() ? schedule.next() : start(paused, nowMs);
+            // An occurrence of a paused schedule was made due on purpose. Its old time would replay the pause.
+            Next next = !paused && schedule.next().occurs() ? next(nowMs, /* occurs= */ true) : start(paused, nowMs);
             set(new RepeatingSchedule(schedule.run(), schedule.recurrence(), paused, next, schedule.history()));
         }
     }
